@@ -22,9 +22,12 @@ import { endContainer } from "./runtime-manager/stopping.js";
 
 /** The parts of a pod's view that probes need. */
 type ProbedPod = Pick<PodView, "pod" | "runtime" | "now" | "behaviour" | "pace" | "runner">;
+/** The Events to record after a probe. `silent` is set if the container's state has not changed. */
+type ProbeEffects = ReturnType<Interrupt["apply"]>;
 
 const PROBE_NAME = { startup: "Startup", readiness: "Readiness", liveness: "Liveness" } as const;
 const TYPES = Object.keys(PROBES) as ProbeType[];
+const EARLY_ROUND = -1;
 
 /** The time span in which an annotation or the image makes the probe fail, in seconds after the container's start. */
 function failureWindowOf(
@@ -82,24 +85,25 @@ function killMessage(container: ContainerRuntime, type: ProbeType, willRestart: 
 export function nextProbe(view: ProbedPod, types = TYPES): Interrupt | undefined {
   let next: Interrupt | undefined;
   let isRoutine = true;
-  for (const container of view.runtime.containers)
+  for (const container of view.runtime.containers) {
     for (const type of types) {
       const round = isProbeActive(container, type) ? scheduleProbe(view, container, type) : undefined;
-      if (round && !round.isRoutine) isRoutine = false;
-      if (round && (!next || round.at < next.at)) next = round;
+      if (!round) continue;
+      if (!round.isRoutine) isRoutine = false;
+      if (!next || round.at < next.at) next = round;
     }
+  }
   return next && { ...next, isRoutine };
 }
 
 function scheduleProbe(view: ProbedPod, container: ContainerRuntime, type: ProbeType): Interrupt | undefined {
   const failureWindow = failureWindowOf(view, container, type);
+  if (!failureWindow)
+    return isHandledByProgram(view, container, type) ? scheduleProgramProbe(view, container, type) : undefined;
   // If the simulated readiness failure is over and the container is ready, the probe will keep passing, so stop
   // scheduling it.
-  if (failureWindow)
-    return type === "readiness" && container.ready
-      ? undefined
-      : scheduleSimulatedProbe(view, container, type, failureWindow);
-  return isHandledByProgram(view, container, type) ? scheduleProgramProbe(view, container, type) : undefined;
+  if (type === "readiness" && container.ready) return undefined;
+  return scheduleSimulatedProbe(view, container, type, failureWindow);
 }
 
 interface ProbeSchedule {
@@ -108,6 +112,7 @@ interface ProbeSchedule {
   readonly start: number;
   /** The time of the first round, which is the start time plus the initial delay. */
   readonly firstRoundAt: number;
+  /** The time between rounds, in milliseconds. */
   readonly period: number;
 }
 
@@ -190,10 +195,11 @@ function scheduleProgramProbe(view: ProbedPod, container: ContainerRuntime, type
     type !== "liveness" && pace !== "real" && view.now < firstRoundAt && !hasLongInitialDelay(probe);
   // Start with the early attempt, or else with the latest round that is already due.
   container.probes[type] ??= {
-    round: needsEarlyAttempt ? -1 : Math.max(0, Math.floor((view.now - firstRoundAt) / period)),
+    round: needsEarlyAttempt ? EARLY_ROUND : Math.max(0, Math.floor((view.now - firstRoundAt) / period)),
     successes: 0,
     failures: 0,
   };
+
   const probeState = container.probes[type];
   const { answer, round } = probeState;
   const isEarlyAttempt = round < 0;
@@ -236,7 +242,7 @@ function applyResult(
   container: ContainerRuntime,
   type: ProbeType,
   { result, output }: ProbeResult,
-): ReturnType<Interrupt["apply"]> {
+): ProbeEffects {
   const probe = container.spec[PROBES[type]] as Probe;
   const probeState = container.probes?.[type] as ProbeState;
   if (result === "errored")
@@ -244,16 +250,15 @@ function applyResult(
       events: [unhealthyEvent(container, `${PROBE_NAME[type]} probe errored and resulted in unknown state`, output)],
       silent: true,
     };
+
   if (result !== "failed") {
     const events = result === "warned" ? [createProbeWarningEvent(container, PROBE_NAME[type], output)] : [];
     probeState.failures = 0;
-    const changesState = type === "startup" || (type === "readiness" && !container.ready);
     probeState.successes++;
-    if (probeState.successes < (probe.successThreshold ?? 1) || !changesState) return { events, silent: true };
-    if (type === "startup") container.started = true;
-    else container.ready = true;
-    return { events };
+    if (probeState.successes < (probe.successThreshold ?? 1)) return { events, silent: true };
+    return applySuccess(container, type, events);
   }
+
   probeState.successes = 0;
   const events: PodEvent[] = [unhealthyEvent(container, `${PROBE_NAME[type]} probe failed`, output)];
   probeState.failures++;
@@ -263,6 +268,26 @@ function applyResult(
     container.ready = false;
     return { events };
   }
+  return killUnhealthyContainer(view, container, type, probe, events);
+}
+
+/** Updates a container whose probe has reached its success threshold. */
+function applySuccess(container: ContainerRuntime, type: ProbeType, events: PodEvent[]): ProbeEffects {
+  const changesState = type === "startup" || (type === "readiness" && !container.ready);
+  if (!changesState) return { events, silent: true };
+  if (type === "startup") container.started = true;
+  else container.ready = true;
+  return { events };
+}
+
+/** Kills a container whose startup or liveness probe has reached its failure threshold, and adds to `events`. */
+function killUnhealthyContainer(
+  view: ProbedPod,
+  container: ContainerRuntime,
+  type: ProbeType,
+  probe: Probe,
+  events: PodEvent[],
+): ProbeEffects {
   const willRestart = (view.pod.spec?.restartPolicy ?? "Always") !== "Never" || container.role === "sidecar";
   events.push(killingEvent(container, killMessage(container, type, willRestart)));
   if (willRestart) container.forceRestart = true;

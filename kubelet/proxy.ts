@@ -49,122 +49,152 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
   return mixed;
 }
 
-export function createProxy({ informers, addresses, random, now }: ProxyOptions): ServiceProxy {
-  const services = serviceInformer(informers);
-  const slicesOf = slicesByService(informers);
-  services.addIndex(BY_ADDRESS, (service) => [...(service.spec?.clusterIPs ?? []), ...externalAddresses(service)]);
-  services.addIndex(BY_NODE_PORT, (service) =>
-    (isProxied(service) ? (service.spec?.ports ?? []) : []).flatMap((port) =>
-      port.nodePort ? [`${protocolOf(port)} ${port.nodePort}`] : [],
-    ),
-  );
-  const applySessionAffinity = createAffinity(now);
-  const findHostPortTarget = createHostPorts(informers);
+type ProxyNode = ReturnType<Addresses["nodeOf"]>;
 
-  const listEndpoints = (
+const locationOf = (node: ProxyNode): Omit<TrafficOrigin, "isLocal"> => ({
+  node: node?.metadata.name,
+  zone: node?.metadata.labels?.[ZONE],
+});
+
+function nodePortKeys(service: StoredService): string[] {
+  if (!isProxied(service)) return [];
+  return (service.spec?.ports ?? []).flatMap((port) => (port.nodePort ? [`${protocolOf(port)} ${port.nodePort}`] : []));
+}
+
+/** Whether `loadBalancerSourceRanges` blocks a client. The ranges do not apply to external IPs. */
+function isSourceBlocked(service: StoredService, to: Place, from: string): boolean {
+  const ranges = service.spec.loadBalancerSourceRanges ?? [];
+  const isLoadBalancerIP = !service.spec.externalIPs?.includes(to.address);
+  return isLoadBalancerIP && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from));
+}
+
+class KubeProxyRouter {
+  private readonly services: ReturnType<typeof serviceInformer>;
+  private readonly slicesOf: ReturnType<typeof slicesByService>;
+  private readonly applySessionAffinity: ReturnType<typeof createAffinity>;
+  private readonly findHostPortTarget: ReturnType<typeof createHostPorts>;
+
+  constructor(private readonly options: ProxyOptions) {
+    const { informers, now } = options;
+    this.services = serviceInformer(informers);
+    this.slicesOf = slicesByService(informers);
+    this.services.addIndex(BY_ADDRESS, (service) => [
+      ...(service.spec?.clusterIPs ?? []),
+      ...externalAddresses(service),
+    ]);
+    this.services.addIndex(BY_NODE_PORT, nodePortKeys);
+    this.applySessionAffinity = createAffinity(now);
+    this.findHostPortTarget = createHostPorts(informers);
+  }
+
+  route(to: Place, from: string, protocol: Protocol): Route | "lost" | undefined {
+    const { addresses } = this.options;
+    const clientNode = addresses.nodeOf(from);
+    for (const service of this.services.byIndex(BY_ADDRESS, to.address)) {
+      if (!isProxied(service)) return "lost";
+      const port = service.spec.ports?.find(
+        (candidate) => candidate.port === to.port && protocolOf(candidate) === protocol,
+      );
+      if (port) return this.routeServiceAddress(service, port, to, from, clientNode);
+      // The Service has no such port. The packets are lost, unless the address also belongs to a node.
+      const isClusterIP = service.spec.clusterIPs?.includes(to.address);
+      if (isClusterIP || !addresses.node(to.address)) return "lost";
+    }
+    return this.routeNodeAddress(to, from, protocol, clientNode);
+  }
+
+  /** Routes a connection to a Service's cluster IP, external IP or load balancer IP. */
+  private routeServiceAddress(
     service: StoredService,
-    { name: portName = "" }: ServicePort,
-    isIPv6: boolean,
-  ): readonly ServiceEndpoint[] =>
-    slicesOf(service)
-      .filter(({ addressType }) => (addressType === "IPv6") === isIPv6)
-      .flatMap(({ endpoints, ports }) => {
-        const port = ports?.find(({ name = "" }) => name === portName)?.port;
-        return port === undefined
-          ? []
-          : (endpoints ?? []).map((endpoint) => ({
-              ...endpoint,
-              place: { address: endpoint.addresses?.[0] ?? "", port },
-            }));
-      });
+    port: ServicePort,
+    to: Place,
+    from: string,
+    clientNode: ProxyNode,
+  ): Route | "lost" {
+    if (service.spec.clusterIPs?.includes(to.address)) {
+      const isLocal = service.spec.internalTrafficPolicy === "Local";
+      return this.routeToEndpoints(service, port, { ...locationOf(clientNode), isLocal }, from);
+    }
+
+    if (isSourceBlocked(service, to, from)) return "lost";
+    // For an external or load balancer IP, any endpoint may be used, even with a Local traffic policy. In-cluster
+    // clients are routed as for the cluster IP, and a load balancer sends external clients only to nodes that have
+    // endpoints.
+    const origin = { ...locationOf(clientNode), isLocal: false };
+    const isMasqueraded = service.spec.externalTrafficPolicy !== "Local";
+    return this.routeToEndpoints(service, port, origin, from, isMasqueraded ? internalAddress(clientNode) : undefined);
+  }
+
+  /** Routes a connection to a Service's node port or a pod's host port. */
+  private routeNodeAddress(
+    to: Place,
+    from: string,
+    protocol: Protocol,
+    clientNode: ProxyNode,
+  ): Route | "lost" | undefined {
+    // For a `hostNetwork` pod, loopback means its own node.
+    const address = to.address.startsWith("127.") ? from : to.address;
+    const node = this.options.addresses.node(address);
+    if (!node) return undefined;
+
+    const [service] = this.services.byIndex(BY_NODE_PORT, `${protocol} ${to.port}`);
+    const port = service?.spec.ports?.find(
+      (candidate) => candidate.nodePort === to.port && protocolOf(candidate) === protocol,
+    );
+    if (!service || !port) {
+      const podEndpoint = this.findHostPortTarget(node.metadata.name ?? "", to.address, to.port, protocol);
+      return podEndpoint && { places: [podEndpoint] };
+    }
+
+    const isLocal = service.spec.externalTrafficPolicy === "Local";
+    const isSameNode = clientNode?.metadata.name === node.metadata.name;
+    const origin = { ...locationOf(node), isLocal: isLocal && !isSameNode };
+    return this.routeToEndpoints(service, port, origin, from, isLocal ? undefined : address);
+  }
 
   /** Routes to the endpoints that `origin` may use. `snatAddress` is the source address after SNAT. */
-  const route = (
+  private routeToEndpoints(
     service: StoredService,
     port: ServicePort,
     origin: TrafficOrigin,
     from: string,
     snatAddress?: string,
-  ): Route | "lost" => {
-    const selected = selectEndpoints(listEndpoints(service, port, from.includes(":")), origin);
+  ): Route | "lost" {
+    const isIPv6 = from.includes(":");
+    const selected = selectEndpoints(this.listEndpoints(service, port, isIPv6), origin);
     // A Local traffic policy drops the packets if all endpoints are on other nodes.
     if (selected === "elsewhere") return "lost";
     const places = shuffled(
       selected.map(({ place }) => place),
-      random,
+      this.options.random,
     );
+
     const { sessionAffinity, sessionAffinityConfig } = service.spec;
     if (sessionAffinity !== "ClientIP") return { places, as: snatAddress };
     const seconds = sessionAffinityConfig?.clientIP?.timeoutSeconds ?? DEFAULT_AFFINITY_SECONDS;
-    return {
-      places: applySessionAffinity(
-        `${service.metadata.uid} ${protocolOf(port)} ${port.port}`,
-        from,
-        places,
-        seconds * 1000,
-      ),
-      as: snatAddress,
-    };
-  };
+    const portKey = `${service.metadata.uid} ${protocolOf(port)} ${port.port}`;
+    return { places: this.applySessionAffinity(portKey, from, places, seconds * 1000), as: snatAddress };
+  }
 
-  return (to, from, protocol) => {
-    const clientNode = addresses.nodeOf(from);
-    const clientLocation = { node: clientNode?.metadata.name, zone: clientNode?.metadata.labels?.[ZONE] };
-    // First try the destination as a Service's cluster IP, external IP or load balancer IP.
-    for (const service of services.byIndex(BY_ADDRESS, to.address)) {
-      if (!isProxied(service)) return "lost";
-      const port = service.spec.ports?.find(
-        (candidate) => candidate.port === to.port && protocolOf(candidate) === protocol,
-      );
-      const isClusterIP = service.spec.clusterIPs?.includes(to.address);
-      if (!port) {
-        // The Service has no such port. The packets are lost, unless the address also belongs to a node.
-        if (isClusterIP || !addresses.node(to.address)) return "lost";
-        continue;
-      }
-      if (isClusterIP)
-        return route(
-          service,
-          port,
-          { ...clientLocation, isLocal: service.spec.internalTrafficPolicy === "Local" },
-          from,
-        );
-      const ranges = service.spec.loadBalancerSourceRanges ?? [];
-      const isLoadBalancerIP = !service.spec.externalIPs?.includes(to.address);
-      if (isLoadBalancerIP && ranges.length > 0 && !ranges.some((range) => isInCIDR(range, from))) return "lost";
-      // For an external or load balancer IP, any endpoint may be used, even with a Local traffic policy. In-cluster
-      // clients are routed as for the cluster IP, and a load balancer sends external clients only to nodes that have
-      // endpoints.
-      const isMasqueraded = service.spec.externalTrafficPolicy !== "Local";
-      return route(
-        service,
-        port,
-        { ...clientLocation, isLocal: false },
-        from,
-        isMasqueraded ? internalAddress(clientNode) : undefined,
-      );
-    }
-    // Otherwise try a node port or a `findHostPortTarget`. For a `hostNetwork` pod, loopback means its own node.
-    const address = to.address.startsWith("127.") ? from : to.address;
-    const node = addresses.node(address);
-    if (!node) return undefined;
-    const [service] = services.byIndex(BY_NODE_PORT, `${protocol} ${to.port}`);
-    const port = service?.spec.ports?.find(
-      (candidate) => candidate.nodePort === to.port && protocolOf(candidate) === protocol,
-    );
-    if (!service || !port) {
-      const podEndpoint = findHostPortTarget(node.metadata.name ?? "", to.address, to.port, protocol);
-      return podEndpoint && { places: [podEndpoint] };
-    }
-    const isLocal = service.spec.externalTrafficPolicy === "Local";
-    const isSameNode = clientNode?.metadata.name === node.metadata.name;
-    const nodeLocation = { node: node.metadata.name, zone: node.metadata.labels?.[ZONE] };
-    return route(
-      service,
-      port,
-      { ...nodeLocation, isLocal: isLocal && !isSameNode },
-      from,
-      isLocal ? undefined : address,
-    );
-  };
+  private listEndpoints(
+    service: StoredService,
+    { name: portName = "" }: ServicePort,
+    isIPv6: boolean,
+  ): readonly ServiceEndpoint[] {
+    return this.slicesOf(service)
+      .filter(({ addressType }) => (addressType === "IPv6") === isIPv6)
+      .flatMap(({ endpoints, ports }) => {
+        const port = ports?.find(({ name = "" }) => name === portName)?.port;
+        if (port === undefined) return [];
+        return (endpoints ?? []).map((endpoint) => ({
+          ...endpoint,
+          place: { address: endpoint.addresses?.[0] ?? "", port },
+        }));
+      });
+  }
+}
+
+export function createProxy(options: ProxyOptions): ServiceProxy {
+  const router = new KubeProxyRouter(options);
+  return (to, from, protocol) => router.route(to, from, protocol);
 }

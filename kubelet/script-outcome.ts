@@ -52,9 +52,9 @@ function commandOutcome(command: ShellCommand, predictCommand: CommandPredictor)
       const { words, body } = command;
       if (!words?.every(({ plain }) => plain !== undefined)) return UNKNOWN;
       const iteration = listOutcome(body, predictCommand);
-      return words.length === 0
-        ? DONE
-        : { ...iteration, seconds: iteration.seconds * (iteration.exits ? 1 : words.length) };
+      if (words.length === 0) return DONE;
+      const iterations = iteration.exits ? 1 : words.length;
+      return { ...iteration, seconds: iteration.seconds * iterations };
     }
     default:
       return UNKNOWN;
@@ -72,35 +72,61 @@ function pipelineOutcome({ commands, isNegated }: Pipeline, predictCommand: Comm
     : { exitCode: last.exitCode, seconds, unknown: outcomes.some(({ unknown }) => unknown) };
 }
 
-function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErrexit = false): ScriptOutcome {
-  let stopsAtFailure = hasErrexit;
-  let total = DONE;
+/** Adds up the outcomes of a list's commands in order. */
+class ListOutcomeBuilder {
+  /** The outcome of the commands so far. Once `exits` is set, no further command runs. */
+  total = DONE;
   /** The time at which the last background command ends, in seconds from the start of the list. */
-  let backgroundEndSeconds = 0;
-  for (const { first, rest, isBackground } of list)
-    for (const [i, pipeline] of [first, ...rest.map((next) => next.pipeline)].entries()) {
+  private backgroundEndSeconds = 0;
+
+  constructor(
+    private readonly predictCommand: CommandPredictor,
+    private stopsAtFailure: boolean,
+  ) {}
+
+  /** Adds pipelines that are joined by `&&` or `||`. */
+  addChain({ first, rest, isBackground }: CommandList[number]): void {
+    this.addPipeline(first, { isBackground, isLast: rest.length === 0 });
+    for (const [i, { pipeline, isAnd }] of rest.entries()) {
+      if (this.total.exits) return;
       // Skip the right side of `&&` after a failure, and that of `||` after a success.
-      const isSkipped = i > 0 && (rest[i - 1].isAnd ? total.exitCode !== 0 : total.exitCode === 0);
-      if (isSkipped) continue;
-      const [name, option = ""] = pipeline.commands.slice(0, 1).flatMap(wordsOf);
-      stopsAtFailure ||= name === "set" && /^-[a-z]*e/.test(option);
-      const outcome =
-        name === "wait"
-          ? { ...DONE, seconds: Math.max(0, backgroundEndSeconds - total.seconds) }
-          : pipelineOutcome(pipeline, predictCommand);
-      const seconds = total.seconds + outcome.seconds;
-      const unknown = total.unknown || outcome.unknown;
-      if (isBackground) {
-        backgroundEndSeconds = Math.max(backgroundEndSeconds, seconds);
-        total = { ...total, unknown };
-        continue;
-      }
-      total = { ...outcome, seconds, unknown };
-      // `set -e` applies only to the last pipeline of an `&&` or `||` chain.
-      const hasFailed = stopsAtFailure && outcome.exitCode !== 0 && i === rest.length;
-      if (outcome.exits || hasFailed || seconds === Number.POSITIVE_INFINITY) return { ...total, exits: true };
+      const isSkipped = isAnd ? this.total.exitCode !== 0 : this.total.exitCode === 0;
+      if (!isSkipped) this.addPipeline(pipeline, { isBackground, isLast: i === rest.length - 1 });
     }
-  return total;
+  }
+
+  private addPipeline(pipeline: Pipeline, { isBackground, isLast }: { isBackground?: boolean; isLast: boolean }): void {
+    const { total, backgroundEndSeconds, predictCommand } = this;
+    const [name, option = ""] = pipeline.commands.slice(0, 1).flatMap(wordsOf);
+    const enablesErrexit = name === "set" && /^-[a-z]*e/.test(option);
+    if (enablesErrexit) this.stopsAtFailure = true;
+
+    const outcome =
+      name === "wait"
+        ? { ...DONE, seconds: Math.max(0, backgroundEndSeconds - total.seconds) }
+        : pipelineOutcome(pipeline, predictCommand);
+    const seconds = total.seconds + outcome.seconds;
+    const unknown = total.unknown || outcome.unknown;
+    if (isBackground) {
+      this.backgroundEndSeconds = Math.max(backgroundEndSeconds, seconds);
+      this.total = { ...total, unknown };
+      return;
+    }
+
+    this.total = { ...outcome, seconds, unknown };
+    // `set -e` applies only to the last pipeline of an `&&` or `||` chain.
+    const hasFailed = this.stopsAtFailure && outcome.exitCode !== 0 && isLast;
+    if (hasFailed || seconds === Number.POSITIVE_INFINITY) this.total = { ...this.total, exits: true };
+  }
+}
+
+function listOutcome(list: CommandList, predictCommand: CommandPredictor, hasErrexit = false): ScriptOutcome {
+  const builder = new ListOutcomeBuilder(predictCommand, hasErrexit);
+  for (const chain of list) {
+    builder.addChain(chain);
+    if (builder.total.exits) break;
+  }
+  return builder.total;
 }
 
 /** Predicts a script's outcome. With `hasErrexit` (`sh -e`), the first failure ends the script. */

@@ -43,26 +43,35 @@ interface ProgramNames {
 
 const programNamesCache = new WeakMap<FolderEntry, ProgramNames>();
 
+/** Calls `visit` for every entry below a folder, except directories. */
+function visitFiles(
+  folder: FolderEntry,
+  folderPath: string,
+  visit: (name: string, entry: LayerEntry, folderPath: string) => void,
+): void {
+  for (const [name, entry] of Object.entries(folder.entries)) {
+    if (entry.kind === "directory") visitFiles(entry, `${folderPath}/${name}`, visit);
+    else visit(name, entry, folderPath);
+  }
+}
+
 /** Collects the names of the programs that mockube provides in an image's files. The result is cached. */
 export function listPrograms(layer: FolderEntry): ProgramNames {
   const cached = programNamesCache.get(layer);
   if (cached) return cached;
+
   const known = new Set<string>();
   const stubs = new Set<string>();
   const installed = new Set<string>();
   const links: [name: string, target: string][] = [];
-  const walk = (entries: Readonly<Record<string, LayerEntry>>, path = ""): void => {
-    for (const [name, entry] of Object.entries(entries)) {
-      if (entry.kind === "directory") walk(entry.entries, `${path}/${name}`);
-      else if (entry.kind === "link") links.push([name, baseName(entry.target)]);
-      else if (entry.kind === "file" && entry.program) {
-        if (entry.program === unsimulatedStub) stubs.add(name);
-        else known.add(name);
-        if (path !== PACKAGE_FOLDER) installed.add(name);
-      }
-    }
-  };
-  walk(layer.entries);
+  visitFiles(layer, "", (name, entry, folderPath) => {
+    if (entry.kind === "link") links.push([name, baseName(entry.target)]);
+    if (entry.kind !== "file" || !entry.program) return;
+    if (entry.program === unsimulatedStub) stubs.add(name);
+    else known.add(name);
+    if (folderPath !== PACKAGE_FOLDER) installed.add(name);
+  });
+
   // A symbolic link to a simulated program is another name for that program.
   for (const [name, target] of links) {
     if (!known.has(target)) continue;
@@ -70,6 +79,7 @@ export function listPrograms(layer: FolderEntry): ProgramNames {
     installed.add(name);
   }
   for (const name of known) stubs.delete(name);
+
   const names = { known, installed, stubs };
   programNamesCache.set(layer, names);
   return names;
@@ -77,17 +87,21 @@ export function listPrograms(layer: FolderEntry): ProgramNames {
 
 const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
+/** Parses an argument of `sleep`, such as `1.5`, `2h` or `infinity`. An invalid argument counts as 0. */
+function parseSleepSeconds(word: string): number {
+  const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(word) ?? [];
+  if (number !== undefined) return Number(number) * SECONDS_PER_UNIT[unit];
+  return /^inf(?:inity)?$/.test(word) ? Number.POSITIVE_INFINITY : 0;
+}
+
 /** Whether the command is a long `sleep`, or `tail -f /dev/null`. */
 function isLongSleep([name = "", ...args]: readonly string[]): boolean {
-  if (baseName(name) === "tail")
-    return args.some((word) => /^-[a-zA-Z0-9]*[fF]/.test(word)) && args.at(-1) === "/dev/null";
+  if (baseName(name) === "tail") {
+    const hasFollowFlag = args.some((word) => /^-[a-zA-Z0-9]*[fF]/.test(word));
+    return hasFollowFlag && args.at(-1) === "/dev/null";
+  }
   if (baseName(name) !== "sleep") return false;
-  const seconds = args.map((word) => {
-    const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smhd]?)$/.exec(word) ?? [];
-    if (number !== undefined) return Number(number) * SECONDS_PER_UNIT[unit];
-    return /^inf(?:inity)?$/.test(word) ? Number.POSITIVE_INFINITY : 0;
-  });
-  return seconds.reduce((sum, duration) => sum + duration, 0) >= LONG_SLEEP_SECONDS;
+  return args.reduce((sum, word) => sum + parseSleepSeconds(word), 0) >= LONG_SLEEP_SECONDS;
 }
 
 /**
@@ -124,11 +138,13 @@ function classifyScript(image: Image, text: string, isBash: boolean, mountPaths:
   if (!script || script.hasSideEffects) return "acts";
   const { commands, hasLoops, hasBranches } = script;
   if (commands.some(([name, handler = ""]) => name === "trap" && !SILENT_TRAP_HANDLER.test(handler))) return "acts";
+
   const names = commands.map(([name]) => baseName(name));
   if (hasLoops) return names.every((name) => SILENT_COMMANDS.has(name)) && names.includes("sleep") ? "waits" : "acts";
   const lastCommand = commands.at(-1) ?? [];
   if (isLongSleep(lastCommand))
     return names.every((name) => SILENT_COMMANDS.has(name) || LOGGING_COMMANDS.has(name)) ? "waits" : "acts";
+
   const alwaysReachesLast =
     names.length > 0 && !hasBranches && names.slice(0, -1).every((name) => PREAMBLE_COMMANDS.has(name));
   return alwaysReachesLast && isCertainlyUnsimulated(image, lastCommand, mountPaths) ? "none" : "acts";
@@ -140,8 +156,8 @@ export function classifyCommand(image: Image, argv: readonly string[], mountPath
   const { known, installed } = listPrograms(image.layer);
   const isServer = (word = ""): boolean => image.servers?.has(baseName(word)) === true;
   // The server may also be the entry point's first argument, as in `docker-entrypoint.sh mongod`.
-  if (isServer(name) || (isServer(argv[1]) && known.has(name) && !SHELLS.has(name)))
-    return argv.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(argv) ? "acts" : "waits";
+  const startsServer = isServer(name) || (isServer(argv[1]) && known.has(name) && !SHELLS.has(name));
+  if (startsServer) return argv.some((word) => INFO_FLAGS.test(word)) || image.isBusy?.(argv) ? "acts" : "waits";
   if (isLongSleep(argv)) return "waits";
   const script = SHELLS.has(name) && installed.has(name) && inlineScriptOf(argv.slice(1));
   if (script) return classifyScript(image, script.text, name === "bash", mountPaths);

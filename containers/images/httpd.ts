@@ -104,6 +104,76 @@ function formatPortInUse(port: number, isAlpine: boolean): string {
   return `${reason} [::]:${port}\n${reason} 0.0.0.0:${port}\nno listening sockets available, shutting down\nAH00015: Unable to open logs\n`;
 }
 
+/** Creates the handler that serves a listener's files and writes the access log. `server` is the Server header. */
+function createHandler(listener: Listener, server: string): WebHandler {
+  return async (request, child) => {
+    const isPlainHttpOnTlsPort = listener.identity !== undefined && !request.isSecure;
+    const response = isPlainHttpOnTlsPort
+      ? errorPage(400)
+      : serveFile(child, listener, request.path, request.headers.host ?? "localhost");
+    const { status = 200, body = "", headers } = response;
+    const size = Buffer.byteLength(body);
+    await child.stdout.write(`${accessLine(request, child.now(), status, size)}\n`);
+    const serverHeaders = { Date: new Date(child.now()).toUTCString(), Server: server };
+    return { status, headers: { ...serverHeaders, ...headers, "Content-Length": String(size) }, body };
+  };
+}
+
+/** Starts a listener, and returns the function that closes it. Returns undefined if the port is in use. */
+function tryListen(process: Process, listener: Listener, server: string): (() => void) | undefined {
+  try {
+    const handler = createHandler(listener, server);
+    return serveHttp(process, listener.port, handler, { identity: listener.identity, isMixed: true });
+  } catch (error) {
+    if (error instanceof SystemError && error.code === "EADDRINUSE") return undefined;
+    throw error;
+  }
+}
+
+/** Serves requests until a signal stops the server. Returns the exit code. */
+async function runServer(
+  process: Process,
+  listeners: readonly Listener[],
+  server: string,
+  isAlpine: boolean,
+): Promise<number> {
+  const logLine = (module: string, text: string, level = "notice"): Promise<void> =>
+    process.stderr.write(
+      `[${logTime(process.now())}] [${module}:${level}] [pid ${process.pid}:tid ${process.pid}] ${text}\n`,
+    );
+  const serverNameWarning = `AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using ${process.machine.network.address}. Set the 'ServerName' directive globally to suppress this message\n`;
+  await process.stderr.write(serverNameWarning.repeat(2));
+
+  const closeFunctions: (() => void)[] = [];
+  try {
+    for (const listener of listeners) {
+      const close = tryListen(process, listener, server);
+      if (!close) return await writeAndReturn(process.stderr, formatPortInUse(listener.port, isAlpine), 1);
+      closeFunctions.push(close);
+    }
+
+    const nextSignal = waitForSignals(process, "TERM", "INT", "WINCH");
+    const pidFileErrors = writePidFile(process);
+    if (pidFileErrors) {
+      for (const text of pidFileErrors) await logLine("core", text, "error");
+      return 1;
+    }
+    await logLine("mpm_event", `AH00489: ${server} configured -- resuming normal operations`);
+    await logLine("core", "AH00094: Command line: 'httpd -D FOREGROUND'");
+
+    const signal = await nextSignal();
+    await logLine(
+      "mpm_event",
+      signal === "WINCH"
+        ? "AH00492: caught SIGWINCH, shutting down gracefully"
+        : "AH00491: caught SIGTERM, shutting down",
+    );
+    return 0;
+  } finally {
+    for (const close of closeFunctions) close();
+  }
+}
+
 const httpd =
   (version: string, isAlpine: boolean): Program =>
   async (process) => {
@@ -112,9 +182,11 @@ const httpd =
     if (has("v") || has("V")) return writeAndReturn(process.stdout, `Server version: ${server}\n`);
     const action = value("k") ?? value("D")?.match(/^DUMP_.*/)?.[0] ?? "start";
     if (action !== "start") throw new CommandError(notSimulatedMessage(action));
+
     // The flags -C, -c, -d and -f change the configuration, and are ignored with a warning.
     const ignoredFlags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
     await warnOfIgnored(process, [...ignoredFlags, ...ignoredDirectives(process.files)]);
+
     let listeners: readonly Listener[];
     try {
       listeners = readListeners(process.files);
@@ -123,64 +195,7 @@ const httpd =
       return writeAndReturn(process.stderr, error.message, 1);
     }
     if (has("t")) return writeAndReturn(process.stderr, "Syntax OK\n");
-    const createHandler =
-      (listener: Listener): WebHandler =>
-      async (request, child) => {
-        const isPlainHttpOnTlsPort = listener.identity !== undefined && !request.isSecure;
-        const {
-          status = 200,
-          body = "",
-          ...reply
-        } = isPlainHttpOnTlsPort
-          ? errorPage(400)
-          : serveFile(child, listener, request.path, request.headers.host ?? "localhost");
-        const size = Buffer.byteLength(body);
-        await child.stdout.write(`${accessLine(request, child.now(), status, size)}\n`);
-        const serverHeaders = { Date: new Date(child.now()).toUTCString(), Server: server };
-        return { status, headers: { ...serverHeaders, ...reply.headers, "Content-Length": String(size) }, body };
-      };
-    // Returns false if the port is in use.
-    const tryListen = (listener: Listener): boolean => {
-      try {
-        closeFunctions.push(
-          serveHttp(process, listener.port, createHandler(listener), { identity: listener.identity, isMixed: true }),
-        );
-        return true;
-      } catch (error) {
-        if (error instanceof SystemError && error.code === "EADDRINUSE") return false;
-        throw error;
-      }
-    };
-    const logLine = (module: string, text: string, level = "notice"): Promise<void> =>
-      process.stderr.write(
-        `[${logTime(process.now())}] [${module}:${level}] [pid ${process.pid}:tid ${process.pid}] ${text}\n`,
-      );
-    const serverNameWarning = `AH00558: httpd: Could not reliably determine the server's fully qualified domain name, using ${process.machine.network.address}. Set the 'ServerName' directive globally to suppress this message\n`;
-    await process.stderr.write(serverNameWarning.repeat(2));
-    const closeFunctions: (() => void)[] = [];
-    try {
-      for (const listener of listeners)
-        if (!tryListen(listener))
-          return await writeAndReturn(process.stderr, formatPortInUse(listener.port, isAlpine), 1);
-      const nextSignal = waitForSignals(process, "TERM", "INT", "WINCH");
-      const pidFileErrors = writePidFile(process);
-      if (pidFileErrors) {
-        for (const text of pidFileErrors) await logLine("core", text, "error");
-        return 1;
-      }
-      await logLine("mpm_event", `AH00489: ${server} configured -- resuming normal operations`);
-      await logLine("core", "AH00094: Command line: 'httpd -D FOREGROUND'");
-      const signal = await nextSignal();
-      await logLine(
-        "mpm_event",
-        signal === "WINCH"
-          ? "AH00492: caught SIGWINCH, shutting down gracefully"
-          : "AH00491: caught SIGTERM, shutting down",
-      );
-      return 0;
-    } finally {
-      for (const close of closeFunctions) close();
-    }
+    return runServer(process, listeners, server, isAlpine);
   };
 
 const foreground: Program = (process) => process.become(["httpd", "-DFOREGROUND", ...process.args.slice(1)]);

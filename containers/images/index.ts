@@ -29,20 +29,29 @@ import { UNKNOWN_TAG } from "./versions.js";
 import { XTRABACKUP } from "./xtrabackup.js";
 
 const CATALOGUE: ImageCatalogue = {
-  ...{ ...ALPINE, ...BUSYBOX, ...DEBIAN, ...UBUNTU },
-  ...{ ...HTTPD, ...NGINX },
-  ...{ ...MONGO, ...MYSQL, ...POSTGRES, ...REDIS },
-  ...{
-    ...AGNHOST,
-    ...BARE,
-    ...DEMOS,
-    ...HELLO_WORLD,
-    ...LANGUAGE,
-    ...PAUSE,
-    ...SAMPLE_API_SERVER,
-    ...TOOLS,
-    ...XTRABACKUP,
-  },
+  // Operating systems
+  ...ALPINE,
+  ...BUSYBOX,
+  ...DEBIAN,
+  ...UBUNTU,
+  // Web servers
+  ...HTTPD,
+  ...NGINX,
+  // Databases
+  ...MONGO,
+  ...MYSQL,
+  ...POSTGRES,
+  ...REDIS,
+  // Other images
+  ...AGNHOST,
+  ...BARE,
+  ...DEMOS,
+  ...HELLO_WORLD,
+  ...LANGUAGE,
+  ...PAUSE,
+  ...SAMPLE_API_SERVER,
+  ...TOOLS,
+  ...XTRABACKUP,
 };
 
 /**
@@ -64,12 +73,16 @@ const baseSystem = memoize((kind): FolderEntry => {
   return kind === "debian" ? debian : layers(debian, installed({ sh: COMMANDS.ash }, "bin"));
 });
 
+function guessDistribution(imageName: string): "alpine" | "debian" | "unknown" {
+  if (imageName.includes("alpine")) return "alpine";
+  return /debian|ubuntu|buster|bullseye|bookworm|trixie/.test(imageName) ? "debian" : "unknown";
+}
+
 /** Builds the fallback for an image that mockube does not know. Its entry point is named after the image. */
 function unknownImage(name: string): Image {
   // Take the last path segment without its tag or digest: `app` in `example.com/team/app:1.0`.
   const [program = ""] = /[^/:@]+(?=(?::[^/]*)?$)/.exec(name.replace(/@.*/, "")) ?? [];
-  const isDebian = /debian|ubuntu|buster|bullseye|bookworm|trixie/.test(name);
-  const system = baseSystem(name.includes("alpine") ? "alpine" : isDebian ? "debian" : "unknown");
+  const system = baseSystem(guessDistribution(name));
   const image = { entrypoint: [program], runsArguments: true, isUnknown: true } as const;
   if (SYSTEM_TOOLS.test(program)) return { ...image, layer: system };
   if (Object.hasOwn(CLIENTS, program)) return { ...image, layer: CATALOGUE[CLIENTS[program]]("latest").layer };

@@ -14,22 +14,22 @@ import { makeFolders, writeAndReturn } from "./write.js";
 /** This file is written last, so that only a complete backup looks like a data directory. */
 const MARKER = "mysql/xtrabackup_checkpoints";
 
-function writeWithParents({ files }: Process, path: string, bytes: Uint8Array, append = false): void {
-  makeFolders(files, (path[0] === "/" ? path : `${files.folder}/${path}`).replace(/[^/]*$/, ""));
+function writeWithParents({ files }: Process, path: string, bytes: Uint8Array, { append = false } = {}): void {
+  const absolutePath = path[0] === "/" ? path : `${files.folder}/${path}`;
+  const parentFolder = absolutePath.replace(/[^/]*$/, "");
+  makeFolders(files, parentFolder);
   files.write(path, bytes, { append });
 }
 
-const xtrabackup: Program = async (process) => {
-  const { files, stdout, stderr } = process;
-  const optionSpec = `${CONNECTION_OPTIONS} --backup --prepare --stream: --target-dir: --datadir: --slave-info --parallel:`;
-  const options = readClientOptions(process, "xtrabackup", optionSpec);
-  const target = options.value("target-dir") ?? "xtrabackup_backupfiles";
-  if (options.has("prepare") && !files.kind(`${target}/${MARKER}`))
-    throw new CommandError(`cannot open ${target}/xtrabackup_checkpoints`);
-  if (options.has("prepare")) return writeAndReturn(stderr, "completed OK!\n");
-  if (!options.has("backup")) throw new CommandError("only --backup and --prepare are simulated by mockube");
+/** Connects to the server, and returns the contents of the backup's files by name. */
+async function collectBackup(
+  process: Process,
+  options: ReturnType<typeof readClientOptions>,
+): Promise<Map<string, Uint8Array>> {
+  const { files } = process;
   const { channel, error } = await connectMysql(process, options);
   if (!channel) throw new CommandError(`Failed to connect to MySQL server: ${error?.message}`);
+
   const contents = new Map<string, Uint8Array>();
   try {
     const { binlog, source } = (await channel.request<{ binlog?: string; source?: string }>({ backup: true })) ?? {};
@@ -41,7 +41,21 @@ const xtrabackup: Program = async (process) => {
     channel.close();
   }
   contents.set(MARKER, Buffer.from("backup_type = full-backuped\n"));
-  for (const [name, bytes] of contents) {
+  return contents;
+}
+
+const xtrabackup: Program = async (process) => {
+  const { files, stdout, stderr } = process;
+  const optionSpec = `${CONNECTION_OPTIONS} --backup --prepare --stream: --target-dir: --datadir: --slave-info --parallel:`;
+  const options = readClientOptions(process, "xtrabackup", optionSpec);
+  const target = options.value("target-dir") ?? "xtrabackup_backupfiles";
+  if (options.has("prepare")) {
+    if (!files.kind(`${target}/${MARKER}`)) throw new CommandError(`cannot open ${target}/xtrabackup_checkpoints`);
+    return writeAndReturn(stderr, "completed OK!\n");
+  }
+  if (!options.has("backup")) throw new CommandError("only --backup and --prepare are simulated by mockube");
+
+  for (const [name, bytes] of await collectBackup(process, options)) {
     process.allocate(bytes.length);
     if (options.has("stream")) await stdout.write(Buffer.concat([Buffer.from(`${name} ${bytes.length}\n`), bytes]));
     else writeWithParents(process, `${target}/${name}`, bytes);
@@ -49,10 +63,13 @@ const xtrabackup: Program = async (process) => {
   return writeAndReturn(stderr, "completed OK!\n");
 };
 
+const MAX_HEADER_BYTES = 100;
+
 /** Extracts a backup stream, in which each file follows a header line with its name and size. */
 const xbstream: Program = async (process) => {
   const options = readOptions(process.args, "x,extract v,verbose C,directory: p,parallel:");
-  for (let line = await takeLine(process.stdin, 100); line; line = await takeLine(process.stdin, 100)) {
+  const readHeader = () => takeLine(process.stdin, MAX_HEADER_BYTES);
+  for (let line = await readHeader(); line; line = await readHeader()) {
     const [, name, size] = /^((?:mysql\/)?\w[\w.]*) (\d+)\n$/.exec(line.toString()) ?? [];
     if (!name) throw new CommandError("backups of real servers are not simulated by mockube");
     const path = `${options.value("C") ?? "."}/${name}`;
@@ -61,7 +78,7 @@ const xbstream: Program = async (process) => {
       throw new CommandError("the stream ends too early");
     };
     for await (const bytes of takeBytes(process.stdin, Number(size), throwTruncated))
-      writeWithParents(process, path, bytes, true);
+      writeWithParents(process, path, bytes, { append: true });
   }
   return 0;
 };

@@ -74,6 +74,13 @@ const FREE_PROCESSES = 16;
 const NEGLIGIBLE_BYTES = 1024 * 1024;
 const SIGKILL_EXIT_CODE = 137;
 
+/** Chooses a new process's supervisor. By default it is inherited, and `null` asks for none. */
+function chooseSupervisor(start: ProcessStart, from: Task | RootProcessState): Supervisor | undefined {
+  if (start.supervisor === null) return undefined;
+  const inherited = from instanceof Task ? from.trace?.supervisor : from.supervisor;
+  return start.supervisor ?? inherited;
+}
+
 /** The processes of one container. When the main process exits, the others are killed. */
 export class Kernel implements ContainerMachine {
   private readonly tasks = new Map<number, Task>();
@@ -92,8 +99,12 @@ export class Kernel implements ContainerMachine {
   private readonly connections = new ContainerConnections();
 
   constructor(private readonly options: KernelOptions) {
-    // Wrap the network stack to track ports and connections, so that `kill` can close them.
-    const network = guardNetwork(options.network, (error) => this.fail(error));
+    this.network = this.trackSockets(guardNetwork(options.network, (error) => this.fail(error)));
+    this.pids = options.pids ?? new PidAllocator();
+  }
+
+  /** Wraps a network stack to track ports and connections, so that `kill` can close them. */
+  private trackSockets(network: NetworkStack): NetworkStack {
     const listen: NetworkStack["listen"] = (port, accept) => {
       const stop = network.listen(port, (connection) => accept(this.connections.keep(connection)));
       this.portClosers.add(stop);
@@ -119,8 +130,7 @@ export class Kernel implements ContainerMachine {
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
     };
-    this.network = { ...network, listen, bind, connect };
-    this.pids = options.pids ?? new PidAllocator();
+    return { ...network, listen, bind, connect };
   }
 
   get hostname(): string {
@@ -200,18 +210,23 @@ export class Kernel implements ContainerMachine {
       owner === undefined || this.options.noNewPrivileges
         ? inheritedFiles
         : inheritedFiles.fork({ ...inheritedFiles.user, uid: owner });
+
     const pid = reusedPid ?? this.pids.next();
     this.mainPid ??= pid;
     this.pids.kernels.add(this);
     files.pid = pid;
+
     const descriptors = start.descriptors ?? from.descriptors;
-    const inheritedSupervisor = from instanceof Task ? from.trace?.supervisor : from.supervisor;
     const processGroup = start.leads || !parent ? pid : parent.group;
     const task = new Task(this, pid, parent?.pid ?? 0, processGroup, {
-      ...{ program, args, env, files, descriptors },
+      program,
+      args,
+      env,
+      files,
+      descriptors,
       ignored: parent?.ignored(),
       skip: from.skip ?? (() => false),
-      supervisor: start.supervisor === null ? undefined : (start.supervisor ?? inheritedSupervisor),
+      supervisor: chooseSupervisor(start, from),
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);
     this.tasks.set(pid, task);
@@ -223,9 +238,13 @@ export class Kernel implements ContainerMachine {
   /** Adds to the container's memory, and enforces the limits. */
   allocate(bytes: number): void {
     const used = this.recordMemoryUsage(bytes);
-    if (bytes >= 0 && used > NEGLIGIBLE_BYTES && used > (this.options.memoryLimit?.() ?? used)) this.oomKill();
+    const needsCheck = bytes >= 0 && used > NEGLIGIBLE_BYTES;
+    if (!needsCheck) return;
+    const limit = this.options.memoryLimit?.() ?? Number.POSITIVE_INFINITY;
+    if (used > limit) this.oomKill();
   }
 
+  /** Adds `bytes` to the container's usage, reports the usage to the memory pool, and returns it. */
   private recordMemoryUsage(bytes: number): number {
     this.allocated += bytes;
     const used = this.allocated + Math.max(0, this.tasks.size - FREE_PROCESSES) * PROCESS_BYTES;
@@ -314,11 +333,13 @@ export class Kernel implements ContainerMachine {
   }
 
   markBusy(): void {
-    if (this.busyCount++ === 0) this.options.work.begin();
+    this.busyCount++;
+    if (this.busyCount === 1) this.options.work.begin();
   }
 
   markIdle(): void {
-    if (--this.busyCount > 0) return;
+    this.busyCount--;
+    if (this.busyCount > 0) return;
     this.options.work.end();
     this.checkIdle();
   }
@@ -334,9 +355,15 @@ export class Kernel implements ContainerMachine {
     this.recordMemoryUsage(-task.memory);
     if (isReplaced) return;
     if (task.pid === this.first) this.kill();
-    else for (const other of this.tasks.values()) if (other.parent === task.pid) other.parent = this.first;
+    else this.adoptChildrenOf(task);
     if (this.tasks.size === 0) this.pids.kernels.delete(this);
     this.tasks.get(task.parent)?.signal("CHLD");
+  }
+
+  private adoptChildrenOf({ pid }: Task): void {
+    for (const task of this.tasks.values()) {
+      if (task.parent === pid) task.parent = this.first;
+    }
   }
 
   private checkIdle(): void {

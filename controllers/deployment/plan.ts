@@ -116,6 +116,7 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
     steps.push({ set, to });
   };
 
+  // Remove unhealthy pods.
   let unhealthyRemoved = 0;
   for (const set of activeOldSets) {
     if (unhealthyRemoved >= maxScaleDown) break;
@@ -129,20 +130,23 @@ export function planOldSets(deployment: Deployment, newSet: ReplicaSet, sets: Se
     unhealthyRemoved += amount;
   }
 
-  const availableAboveMinimum = totalAvailable([...activeOldSets, newSet]) - minAvailable;
-  let healthyRemoved = 0;
-  for (const set of activeOldSets) {
-    if (healthyRemoved >= availableAboveMinimum) break;
-    const amount = Math.min(sizes.get(set)!, availableAboveMinimum - healthyRemoved);
-    if (amount === 0) continue;
+  // Remove healthy pods, as long as the minimum stays available.
+  let removableCount = totalAvailable([...activeOldSets, newSet]) - minAvailable;
+  for (const [set, size] of sizes) {
+    const amount = Math.min(size, removableCount);
+    if (amount <= 0) continue;
     shrink(set, amount);
-    healthyRemoved += amount;
+    removableCount -= amount;
   }
   return steps;
 }
 
 /** Plans the first step of the Recreate strategy, which scales all old ReplicaSets to 0. */
 export const planRecreate = (sets: Sets): ScaleStep[] => activeSets(sets.oldSets).map((set) => ({ set, to: 0 }));
+
+/** Whether a ReplicaSet neither has nor wants pods, and its status is up to date. */
+const isFullyScaledDown = (set: ReplicaSet): boolean =>
+  !set.status?.replicas && sizeOf(set) === 0 && (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0);
 
 /**
  * Selects the old ReplicaSets to delete, lowest revision first: those that exceed the history limit and have no pods
@@ -159,13 +163,5 @@ export function planCleanup(deployment: Deployment, sets: Sets): ReplicaSet[] {
       ? byAge(a, b)
       : compareInt64(revisionA, revisionB);
   };
-  return undeletedSets
-    .sort(byRevision)
-    .slice(0, surplus)
-    .filter(
-      (set) =>
-        !set.status?.replicas &&
-        sizeOf(set) === 0 &&
-        (set.metadata.generation ?? 0) <= (set.status?.observedGeneration ?? 0),
-    );
+  return undeletedSets.sort(byRevision).slice(0, surplus).filter(isFullyScaledDown);
 }

@@ -258,58 +258,70 @@ class DeploymentSync {
   private async createNewSet(oldSets: readonly ReplicaSet[]): Promise<void> {
     const deployment = this.deployment;
     const wanted = newReplicaSet(deployment, oldSets, this.context.release);
-    const { namespace = "", name } = wanted.metadata;
+    const { namespace = "", name = "" } = wanted.metadata;
+    const revision = wanted.metadata.annotations?.[REVISION];
     const now = this.context.clock.now();
-    let alreadyExisted = false;
+
     let newSet: ReplicaSet;
     try {
       newSet = await this.context.replicaSets.create(namespace, wanted);
     } catch (error) {
       if (isAlreadyExists(error)) {
-        const existing = await this.context.replicaSets.get(namespace, name ?? "");
-        if (
-          controllerOf(existing)?.uid !== deployment.metadata.uid ||
-          !sameTemplate(existing.spec.template, deployment.spec.template)
-        ) {
-          // Hash collision: increment the collision count, so that the retry gets a different name.
-          await this.writeStatus({
-            ...deployment.status,
-            collisionCount: (deployment.status?.collisionCount ?? 0) + 1,
-          });
-          throw error;
-        }
-        alreadyExisted = true;
-        newSet = existing;
-      } else {
-        if (!isNamespaceTerminating(error)) {
-          const message = `Failed to create new replica set "${name}": ${errorMessage(error)}`;
-          if (hasProgressDeadline(deployment)) {
-            await this.writeCondition(condition("Progressing", "False", "ReplicaSetCreateError", message, now)).catch(
-              () => {},
-            );
-          }
-          this.context.recorder.event(withGvk(deployment, DEPLOYMENT), "Warning", "ReplicaSetCreateError", message);
-        }
-        throw error;
+        await this.useExistingSet(namespace, name, error);
+        await this.writeRevision(revision, undefined);
+        return;
       }
+      if (!isNamespaceTerminating(error)) await this.reportCreateFailure(name, error, now);
+      throw error;
     }
+
     this.ownedSets = [...this.ownedSets, newSet];
     const size = sizeOf(newSet);
-    if (!alreadyExisted && size > 0) {
+    if (size > 0) {
       const message = `Scaled up replica set ${newSet.metadata.name} from 0 to ${size}`;
       this.context.recorder.event(withGvk(deployment, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
     }
-    const createdCondition =
-      !alreadyExisted && hasProgressDeadline(deployment)
-        ? condition(
-            "Progressing",
-            "True",
-            "NewReplicaSetCreated",
-            `Created new replica set "${newSet.metadata.name}"`,
-            now,
-          )
-        : undefined;
-    await this.writeRevision(wanted.metadata.annotations?.[REVISION], createdCondition);
+    const createdCondition = hasProgressDeadline(deployment)
+      ? condition(
+          "Progressing",
+          "True",
+          "NewReplicaSetCreated",
+          `Created new replica set "${newSet.metadata.name}"`,
+          now,
+        )
+      : undefined;
+    await this.writeRevision(revision, createdCondition);
+  }
+
+  /**
+   * Uses the ReplicaSet that already has the new set's name. Throws `createError` if that ReplicaSet has another owner
+   * or template.
+   */
+  private async useExistingSet(namespace: string, name: string, createError: unknown): Promise<void> {
+    const deployment = this.deployment;
+    const existing = await this.context.replicaSets.get(namespace, name);
+    const isHashCollision =
+      controllerOf(existing)?.uid !== deployment.metadata.uid ||
+      !sameTemplate(existing.spec.template, deployment.spec.template);
+    if (isHashCollision) {
+      // Increment the collision count, so that the retry gets a different name.
+      await this.writeStatus({
+        ...deployment.status,
+        collisionCount: (deployment.status?.collisionCount ?? 0) + 1,
+      });
+      throw createError;
+    }
+    this.ownedSets = [...this.ownedSets, existing];
+  }
+
+  private async reportCreateFailure(name: string, error: unknown, now: number): Promise<void> {
+    const deployment = this.deployment;
+    const message = `Failed to create new replica set "${name}": ${errorMessage(error)}`;
+    if (hasProgressDeadline(deployment)) {
+      const failure = condition("Progressing", "False", "ReplicaSetCreateError", message, now);
+      await this.writeCondition(failure).catch(() => {});
+    }
+    this.context.recorder.event(withGvk(deployment, DEPLOYMENT), "Warning", "ReplicaSetCreateError", message);
   }
 
   /**
@@ -320,11 +332,12 @@ class DeploymentSync {
     await this.syncNewSet({ createIfMissing: true });
     const replicaSets = allSets(this.sets());
     const revision = requestedRollbackRevision(this.deployment) || previousRevision(replicaSets);
-    const warn = (reason: string, message: string): void =>
-      this.context.recorder.event(withGvk(this.deployment, DEPLOYMENT), "Warning", reason, message);
     const target = revision === 0 ? undefined : replicaSets.find((set) => revisionOf(set) === revision);
     const { namespace = "", name = "" } = this.deployment.metadata;
     const hasSameTemplate = target !== undefined && sameTemplate(target.spec.template, this.deployment.spec.template);
+
+    const warn = (reason: string, message: string): void =>
+      this.context.recorder.event(withGvk(this.deployment, DEPLOYMENT), "Warning", reason, message);
     if (revision === 0) warn("DeploymentRollbackRevisionNotFound", "Unable to find last revision.");
     else if (!target) warn("DeploymentRollbackRevisionNotFound", "Unable to find the revision to rollback to.");
     else if (hasSameTemplate)
@@ -332,6 +345,7 @@ class DeploymentSync {
         "DeploymentRollbackTemplateUnchanged",
         `The rollback revision contains the same template as current deployment "${name}"`,
       );
+
     await this.context.deployments.modify(namespace, name, (current) => {
       const { [ROLLBACK_TO]: _, ...annotations } = current.metadata.annotations ?? {};
       if (!target || hasSameTemplate) return { ...current, metadata: { ...current.metadata, annotations } };

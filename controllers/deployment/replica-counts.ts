@@ -16,6 +16,7 @@ export const isRollingUpdate = (deployment: Deployment): boolean => deployment.s
  */
 function resolveSurgeAndUnavailable(deployment: Deployment): { surge: number; unavailable: number } {
   const { maxSurge, maxUnavailable } = deployment.spec.strategy?.rollingUpdate ?? {};
+  // A percentage is rounded up for maxSurge, and down for maxUnavailable.
   const surge = scaledValueFromIntOrPercent(maxSurge, desiredReplicas(deployment), true);
   const unavailable = scaledValueFromIntOrPercent(maxUnavailable, desiredReplicas(deployment), false);
   return { surge, unavailable: surge === 0 && unavailable === 0 ? 1 : unavailable };
@@ -40,17 +41,19 @@ export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
 export function newSetSize(deployment: Deployment, totalReplicas: number, currentSize: number): number {
   const desired = desiredReplicas(deployment);
   if (!isRollingUpdate(deployment)) return desired;
-  const headroom =
-    desired +
-    scaledValueFromIntOrPercent(deployment.spec.strategy?.rollingUpdate?.maxSurge, desired, true) -
-    totalReplicas;
+  const surge = scaledValueFromIntOrPercent(deployment.spec.strategy?.rollingUpdate?.maxSurge, desired, true);
+  const headroom = desired + surge - totalReplicas;
   return headroom <= 0 ? currentSize : currentSize + Math.min(headroom, desired - currentSize);
+}
+
+function byName(a: ReplicaSet, b: ReplicaSet): number {
+  if (a.metadata.name === b.metadata.name) return 0;
+  return (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
 }
 
 /** Sorts ReplicaSets oldest first, breaking ties by name. */
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number =>
-  (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
-  ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : a.metadata.name === b.metadata.name ? 0 : 1);
+  (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) || byName(a, b);
 
 /** Whether the ReplicaSet's size, available count and desired-replicas annotation all equal `spec.replicas`. */
 export const isSaturated = (deployment: Deployment, set: ReplicaSet | undefined): boolean =>
@@ -68,10 +71,9 @@ function proportionalChange(deployment: Deployment, set: ReplicaSet): number {
   if (desiredReplicas(deployment) === 0) return -sizeOf(set);
   const formerMaxReplicas = getIntAnnotation(set, MAX_REPLICAS) || (deployment.status?.replicas ?? 0);
   if (formerMaxReplicas === 0) return 0;
-  return (
-    roundHalfAwayFromZero((sizeOf(set) * (desiredReplicas(deployment) + maxSurge(deployment))) / formerMaxReplicas) -
-    sizeOf(set)
-  );
+  const maxReplicas = desiredReplicas(deployment) + maxSurge(deployment);
+  const newSize = roundHalfAwayFromZero((sizeOf(set) * maxReplicas) / formerMaxReplicas);
+  return newSize - sizeOf(set);
 }
 
 /**
@@ -84,25 +86,26 @@ export function proportionalSizes(
 ): { set: ReplicaSet; size: number }[] {
   const allowedTotal = desiredReplicas(deployment) > 0 ? desiredReplicas(deployment) + maxSurge(deployment) : 0;
   const totalChange = allowedTotal - totalSize(active);
+  if (totalChange === 0) return active.map((set) => ({ set, size: sizeOf(set) }));
+
   const sets = [...active];
   // Sort the largest ReplicaSets first. If sizes are equal, the newer one comes first when scaling up, and the older
   // one when scaling down.
   if (totalChange > 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(b, a));
-  else if (totalChange < 0) sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(a, b));
-  let distributed = 0;
+  else sets.sort((a, b) => sizeOf(b) - sizeOf(a) || byAge(a, b));
+
+  let undistributed = totalChange;
   const sizes = sets.map((set) => {
-    let share = 0;
-    if (totalChange !== 0 && sizeOf(set) !== 0 && totalChange !== distributed) {
-      const proportionalShare = proportionalChange(deployment, set);
-      // Limit the share to the part of the change that has not been distributed yet.
-      share =
-        totalChange > 0
-          ? Math.min(proportionalShare, totalChange - distributed)
-          : Math.max(proportionalShare, totalChange - distributed);
-    }
-    distributed += share;
+    if (sizeOf(set) === 0 || undistributed === 0) return { set, size: sizeOf(set) };
+    const proportionalShare = proportionalChange(deployment, set);
+    // Limit the share to the part of the change that has not been distributed yet.
+    const share =
+      totalChange > 0 ? Math.min(proportionalShare, undistributed) : Math.max(proportionalShare, undistributed);
+    undistributed -= share;
     return { set, size: sizeOf(set) + share };
   });
-  if (sizes.length > 0 && totalChange !== 0) sizes[0].size = Math.max(0, sizes[0].size + totalChange - distributed);
+
+  const [largest] = sizes;
+  if (largest) largest.size = Math.max(0, largest.size + undistributed);
   return sizes;
 }

@@ -54,9 +54,8 @@ const sum = (sets: readonly ReplicaSet[], count: (set: ReplicaSet) => number | u
 function countTerminating(sets: readonly ReplicaSet[]): number | undefined {
   let total = 0;
   for (const { status } of sets) {
-    if (status?.terminatingReplicas === undefined) {
-      if (status?.observedGeneration) return undefined;
-    } else total += status.terminatingReplicas;
+    if (status?.terminatingReplicas !== undefined) total += status.terminatingReplicas;
+    else if (status?.observedGeneration) return undefined;
   }
   return total;
 }
@@ -97,12 +96,9 @@ export function calculateStatus(
 /** Omits zeros and empty lists, as Go's `omitempty` does. Fields that are pointers in Go keep a value of 0. */
 function omitZeroValues(status: DeploymentStatus): DeploymentStatus {
   const pointerFields = new Set(["terminatingReplicas", "collisionCount"]);
+  const isZero = (value: unknown): boolean => value === 0 || (Array.isArray(value) && value.length === 0);
   return Object.fromEntries(
-    Object.entries(status).filter(
-      ([key, value]) =>
-        value !== undefined &&
-        (pointerFields.has(key) || (value !== 0 && !(Array.isArray(value) && value.length === 0))),
-    ),
+    Object.entries(status).filter(([key, value]) => value !== undefined && (pointerFields.has(key) || !isZero(value))),
   );
 }
 
@@ -132,12 +128,52 @@ function isProgressing(deployment: Deployment, next: DeploymentStatus): boolean 
   );
 }
 
+/** The time at which the rollout times out, counted from the last update of its Progressing condition. */
+const progressDeadline = (deployment: Deployment, progress: DeploymentCondition): number =>
+  (parseTime(progress.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000;
+
 /** Whether the progress deadline has been exceeded. */
 function isTimedOut(deployment: Deployment, conditions: DeploymentConditions, now: number): boolean {
   const progress = findCondition(conditions, "Progressing");
   if (!progress || progress.reason === "NewReplicaSetAvailable") return false;
   if (progress.reason === "ProgressDeadlineExceeded") return true;
-  return (parseTime(progress.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 < now;
+  return progressDeadline(deployment, progress) < now;
+}
+
+/** Returns the conditions of the new `status`, with the Progressing condition brought up to date. */
+function withProgressCondition(
+  deployment: Deployment,
+  status: DeploymentStatus,
+  newSet: ReplicaSet | undefined,
+  now: number,
+): DeploymentConditions {
+  const conditions = status.conditions ?? [];
+  if (!hasProgressDeadline(deployment)) return withoutCondition(conditions, "Progressing");
+  const current = findCondition(deployment.status?.conditions, "Progressing");
+  const wasAlreadyComplete =
+    (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === "NewReplicaSetAvailable";
+  if (wasAlreadyComplete) return conditions;
+
+  const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
+  if (isComplete(deployment, status)) {
+    return withCondition(
+      conditions,
+      condition("Progressing", "True", "NewReplicaSetAvailable", `${subject} has successfully progressed.`, now),
+    );
+  }
+  if (isProgressing(deployment, status)) {
+    // Replace the condition even if it is unchanged, because the progress deadline runs from its timestamp.
+    const next = condition("Progressing", "True", "ReplicaSetUpdated", `${subject} is progressing.`, now);
+    if (current?.status === "True") next.lastTransitionTime = current.lastTransitionTime;
+    return [...withoutCondition(conditions, "Progressing"), next];
+  }
+  if (isTimedOut(deployment, conditions, now)) {
+    return withCondition(
+      conditions,
+      condition("Progressing", "False", "ProgressDeadlineExceeded", `${subject} has timed out progressing.`, now),
+    );
+  }
+  return conditions;
 }
 
 /** Computes the status during a rollout, including the Progressing and ReplicaFailure conditions. */
@@ -148,30 +184,7 @@ export function calculateRolloutStatus(
   now: number,
 ): DeploymentStatus {
   const status = calculateStatus(deployment, sets, newSet, now);
-  let conditions: DeploymentConditions = status.conditions ?? [];
-  const current = findCondition(deployment.status?.conditions, "Progressing");
-  const wasAlreadyComplete =
-    (status.replicas ?? 0) === (status.updatedReplicas ?? 0) && current?.reason === "NewReplicaSetAvailable";
-  if (!hasProgressDeadline(deployment)) conditions = withoutCondition(conditions, "Progressing");
-  else if (!wasAlreadyComplete) {
-    const subject = newSet ? `ReplicaSet "${newSet.metadata.name}"` : `Deployment "${deployment.metadata.name}"`;
-    if (isComplete(deployment, status)) {
-      conditions = withCondition(
-        conditions,
-        condition("Progressing", "True", "NewReplicaSetAvailable", `${subject} has successfully progressed.`, now),
-      );
-    } else if (isProgressing(deployment, status)) {
-      // Replace the condition even if it is unchanged, because the progress deadline runs from its timestamp.
-      const next = condition("Progressing", "True", "ReplicaSetUpdated", `${subject} is progressing.`, now);
-      if (current?.status === "True") next.lastTransitionTime = current.lastTransitionTime;
-      conditions = [...withoutCondition(conditions, "Progressing"), next];
-    } else if (isTimedOut(deployment, conditions, now)) {
-      conditions = withCondition(
-        conditions,
-        condition("Progressing", "False", "ProgressDeadlineExceeded", `${subject} has timed out progressing.`, now),
-      );
-    }
-  }
+  let conditions = withProgressCondition(deployment, status, newSet, now);
   const failure = replicaFailure(newSet) ?? sets.map(replicaFailure).find((condition) => condition !== undefined);
   conditions = failure ? withCondition(conditions, failure) : withoutCondition(conditions, "ReplicaFailure");
   return omitZeroValues({ ...status, conditions: [...conditions] });
@@ -196,8 +209,7 @@ export function nextProgressCheck(deployment: Deployment, status: DeploymentStat
     return undefined;
   // A completed rollout cannot time out, even if it later loses pods. See upstream's DeploymentTimedOut.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
-  const remainingMs =
-    (parseTime(current.lastUpdateTime) ?? 0) + (deployment.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
+  const remainingMs = progressDeadline(deployment, current) - now;
   // Schedule the check just after the deadline. The margin is one second, as upstream, or 1 ms if the deadline is less
   // than a second away.
   return remainingMs < 1000 ? Math.max(remainingMs, 0) + 1 : remainingMs + 1000;

@@ -9,9 +9,10 @@ import {
   splitKey,
   withGvk,
 } from "../../client/api.js";
+import type { Client, Informer, ResourceClient } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
 import { explainKind } from "../../client/component/journal.js";
-import type { Controller, ReconcileResult } from "../../client/component/types.js";
+import type { Controller, ControllerContext, Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
@@ -37,6 +38,135 @@ const POD_GVK = { apiVersion: "v1", kind: "Pod" };
 const selects = (budget: PodDisruptionBudget, pod: Pod): boolean =>
   matchesLabelSelector(budget.spec.selector, pod.metadata.labels);
 
+/** Computes and writes the status of budgets. */
+class BudgetReconciler {
+  private readonly budgetClient: ResourceClient<PodDisruptionBudget>;
+  private readonly findExpectedScale: ReturnType<typeof createScaleFinder>;
+
+  constructor(
+    client: Client,
+    served: ServedResources,
+    private readonly pods: Informer<Pod>,
+    private readonly recorder: ReturnType<ControllerContext["recorder"]>,
+    private readonly clock: ControllerContext["clock"],
+  ) {
+    this.budgetClient = client.resource(POD_DISRUPTION_BUDGETS);
+    this.findExpectedScale = createScaleFinder(client, served);
+  }
+
+  /** Syncs a budget. A failure is reported in the budget's status, except that a conflict causes a retry. */
+  async reconcile(budget: PodDisruptionBudget): Promise<ReconcileResult> {
+    try {
+      return await this.sync(budget);
+    } catch (error) {
+      if (isConflict(error)) throw error;
+      if (isNotFound(error)) return undefined;
+      await this.writeStatus(budget, failedStatus(budget, errorMessage(error), this.clock.now()));
+      return undefined;
+    }
+  }
+
+  private async sync(budget: PodDisruptionBudget): Promise<ReconcileResult> {
+    const { pods, recorder, clock } = this;
+    const selectedPods = listByLabels(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) =>
+      selects(budget, pod),
+    );
+    if (selectedPods.length === 0) this.recordEvent(budget, "Normal", "NoPods", "No matching pods found");
+    const scale = needsControllerScale(budget.spec) ? await this.readControllerScale(budget, selectedPods) : 0;
+
+    const now = clock.now();
+    const disruptions = findDisruptedPods(budget, selectedPods, now);
+    const { namespace } = budget.metadata;
+    // The message has the namespace twice, instead of the budget's name, to match upstream.
+    for (const pod of disruptions.overdue)
+      recorder.event(
+        withGvk(pod, POD_GVK),
+        "Warning",
+        "NotDeleted",
+        `Pod was expected by PDB ${namespace}/${namespace} to be deleted but it wasn't`,
+      );
+
+    const expected = expectedCounts(budget.spec, selectedPods.length, scale);
+    const healthyCount = countHealthyPods(selectedPods, disruptions.pods, now);
+    await this.writeStatus(budget, buildStatus(budget, expected, healthyCount, disruptions.pods, now));
+    // Add 1 ms, because a pod is overdue only after its deadline.
+    return disruptions.recheckAt === undefined ? undefined : { requeueAfterMs: disruptions.recheckAt - now + 1 };
+  }
+
+  /** Sums the replica counts of the pods' controllers. Records a warning for unmanaged pods or a failure. */
+  private async readControllerScale(budget: PodDisruptionBudget, selectedPods: readonly Pod[]): Promise<number> {
+    try {
+      const { total, unmanaged } = await this.findExpectedScale(selectedPods);
+      const selector = formatLabelSelectorAsGo(budget.spec.selector);
+      if (unmanaged.length > 0)
+        this.recordEvent(
+          budget,
+          "Warning",
+          "UnmanagedPods",
+          `Pods selected by this PodDisruptionBudget (selector: ${selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.`,
+        );
+      return total;
+    } catch (error) {
+      this.recordEvent(
+        budget,
+        "Warning",
+        "CalculateExpectedPodCountFailed",
+        `Failed to calculate the number of expected pods: ${errorMessage(error)}`,
+      );
+      throw error;
+    }
+  }
+
+  /** Writes the status if it has changed. A concurrent change to the budget causes a conflict and a requeue. */
+  private async writeStatus(budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> {
+    if (canonicalJson(status) === canonicalJson(budget.status ?? {})) return;
+    await this.budgetClient.updateStatus(budget.metadata.namespace ?? "", { ...withGvk(budget, BUDGET_GVK), status });
+  }
+
+  private recordEvent(budget: PodDisruptionBudget, type: "Normal" | "Warning", reason: string, message: string): void {
+    this.recorder.event(withGvk(budget, BUDGET_GVK), type, reason, message);
+  }
+}
+
+function withDisruptionTargetReset(pod: Pod, observedGeneration: Pod["metadata"]["generation"], now: number): Pod {
+  const conditions = pod.status?.conditions?.map((condition) =>
+    condition.type === "DisruptionTarget"
+      ? {
+          type: condition.type,
+          observedGeneration,
+          status: "False",
+          lastProbeTime: null as never,
+          lastTransitionTime: timestamp(now),
+        }
+      : condition,
+  );
+  return { ...pod, status: { ...pod.status, conditions } };
+}
+
+/** Resets the DisruptionTarget condition of a pod that was marked for disruption but not deleted in time. */
+function createStaleConditionReconcile(
+  podClient: ResourceClient<Pod>,
+  pods: Informer<Pod>,
+  clock: ControllerContext["clock"],
+): Reconcile {
+  return async (key) => {
+    const { namespace, name } = splitKey(key);
+    const pod = pods.get(namespace, name);
+    const remainingMs = pod && msUntilDisruptionExpires(pod, clock.now());
+    if (remainingMs === undefined) return undefined;
+    if (remainingMs > 0) return { requeueAfterMs: remainingMs };
+
+    const clearStaleCondition = (current: Pod): Pod | undefined => {
+      const isStillStale = msUntilDisruptionExpires(current, clock.now()) === 0;
+      return isStillStale ? withDisruptionTargetReset(current, pod?.metadata.generation, clock.now()) : undefined;
+    };
+    await podClient
+      .modify(namespace, name, clearStaleCondition, { subresource: "status" })
+      .catch(ignoreErrors(isNotFound));
+    return undefined;
+  };
+}
+
 /**
  * Maintains the status of PodDisruptionBudgets, which the API server uses to allow or deny evictions. Source:
  * pkg/controller/disruption.
@@ -48,79 +178,8 @@ export const disruptionController = (served: ServedResources): Controller => ({
     const budgets = ctx.informers.informer(POD_DISRUPTION_BUDGETS);
     const pods = ctx.informers.informer(PODS);
     const client = controllerClient(ctx.client, "disruption-controller");
-    const budgetClient = client.resource(POD_DISRUPTION_BUDGETS);
-    const podClient = client.resource(PODS);
-    const findExpectedScale = createScaleFinder(client, served);
     const recorder = ctx.recorder("controllermanager");
-
-    const recordEvent = (
-      budget: PodDisruptionBudget,
-      type: "Normal" | "Warning",
-      reason: string,
-      message: string,
-    ): void => recorder.event(withGvk(budget, BUDGET_GVK), type, reason, message);
-
-    /** Writes the status if it has changed. A concurrent change to the budget causes a conflict and a requeue. */
-    const writeStatus = async (budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> => {
-      if (canonicalJson(status) === canonicalJson(budget.status ?? {})) return;
-      await budgetClient.updateStatus(budget.metadata.namespace ?? "", { ...withGvk(budget, BUDGET_GVK), status });
-    };
-
-    const sync = async (budget: PodDisruptionBudget): Promise<ReconcileResult> => {
-      const selectedPods = listByLabels(
-        pods,
-        budget.metadata.namespace ?? "",
-        budget.spec.selector?.matchLabels,
-        (pod) => selects(budget, pod),
-      );
-      if (selectedPods.length === 0) recordEvent(budget, "Normal", "NoPods", "No matching pods found");
-      let scale = 0;
-      if (needsControllerScale(budget.spec)) {
-        try {
-          const { total, unmanaged } = await findExpectedScale(selectedPods);
-          scale = total;
-          const selector = formatLabelSelectorAsGo(budget.spec.selector);
-          if (unmanaged.length > 0)
-            recordEvent(
-              budget,
-              "Warning",
-              "UnmanagedPods",
-              `Pods selected by this PodDisruptionBudget (selector: ${selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.`,
-            );
-        } catch (error) {
-          recordEvent(
-            budget,
-            "Warning",
-            "CalculateExpectedPodCountFailed",
-            `Failed to calculate the number of expected pods: ${errorMessage(error)}`,
-          );
-          throw error;
-        }
-      }
-      const now = clock.now();
-      const disruptions = findDisruptedPods(budget, selectedPods, now);
-      const { namespace } = budget.metadata;
-      // The message has the namespace twice, instead of the budget's name, to match upstream.
-      for (const pod of disruptions.overdue)
-        recorder.event(
-          withGvk(pod, POD_GVK),
-          "Warning",
-          "NotDeleted",
-          `Pod was expected by PDB ${namespace}/${namespace} to be deleted but it wasn't`,
-        );
-      await writeStatus(
-        budget,
-        buildStatus(
-          budget,
-          expectedCounts(budget.spec, selectedPods.length, scale),
-          countHealthyPods(selectedPods, disruptions.pods, now),
-          disruptions.pods,
-          now,
-        ),
-      );
-      // Add 1 ms, because a pod is overdue only after its deadline.
-      return disruptions.recheckAt === undefined ? undefined : { requeueAfterMs: disruptions.recheckAt - now + 1 };
-    };
+    const reconciler = new BudgetReconciler(client, served, pods, recorder, clock);
 
     const queue = createWorkQueue(ctx, {
       name: "disruption",
@@ -128,53 +187,13 @@ export const disruptionController = (served: ServedResources): Controller => ({
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const budget = budgets.get(namespace, name);
-        if (!budget) return undefined;
-        try {
-          return await sync(budget);
-        } catch (error) {
-          if (isConflict(error)) throw error;
-          if (isNotFound(error)) return undefined;
-          await writeStatus(budget, failedStatus(budget, errorMessage(error), clock.now()));
-          return undefined;
-        }
+        return budget ? reconciler.reconcile(budget) : undefined;
       },
     });
 
-    /** Resets the DisruptionTarget condition of a pod that was marked for disruption but not deleted in time. */
     const staleConditionQueue = createWorkQueue(ctx, {
       name: "stale-pod-disruption",
-      reconcile: async (key) => {
-        const { namespace, name } = splitKey(key);
-        const pod = pods.get(namespace, name);
-        const remainingMs = pod && msUntilDisruptionExpires(pod, clock.now());
-        if (remainingMs === undefined) return undefined;
-        if (remainingMs > 0) return { requeueAfterMs: remainingMs };
-        const { generation: observedGeneration } = pod?.metadata ?? {};
-        const clearStaleCondition = (current: Pod): Pod | undefined =>
-          msUntilDisruptionExpires(current, clock.now()) !== 0
-            ? undefined
-            : {
-                ...current,
-                status: {
-                  ...current.status,
-                  conditions: current.status?.conditions?.map((condition) =>
-                    condition.type === "DisruptionTarget"
-                      ? {
-                          type: condition.type,
-                          observedGeneration,
-                          status: "False",
-                          lastProbeTime: null as never,
-                          lastTransitionTime: timestamp(clock.now()),
-                        }
-                      : condition,
-                  ),
-                },
-              };
-        await podClient
-          .modify(namespace, name, clearStaleCondition, { subresource: "status" })
-          .catch(ignoreErrors(isNotFound));
-        return undefined;
-      },
+      reconcile: createStaleConditionReconcile(client.resource(PODS), pods, clock),
     });
 
     const candidateBudgets = indexBySelector(budgets, (budget) => budget.spec.selector?.matchLabels);

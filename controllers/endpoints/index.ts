@@ -1,3 +1,4 @@
+import type { Endpoints } from "../../api/kinds/schema/api/core.v1.js";
 import { ENDPOINTS, keyOf, PODS, SERVICES, splitKey } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
@@ -28,6 +29,22 @@ export const endpointsController: Controller = {
     const endpoints = ctx.informers.informer(ENDPOINTS);
     const triggerTimes = new TriggerTimeTracker();
 
+    /** Creates or updates a Service's Endpoints, and records a warning if that fails. */
+    const writeEndpoints = async (key: string, current: Endpoints | undefined, desired: Endpoints): Promise<void> => {
+      const { namespace } = splitKey(key);
+      try {
+        if (current) await client.update(namespace, desired);
+        else await client.create(namespace, desired);
+      } catch (error) {
+        if (isNamespaceTerminating(error)) return;
+        const [reason, text] = current
+          ? ["FailedToUpdateEndpoint", `Failed to update endpoint ${key}`]
+          : ["FailedToCreateEndpoint", `Failed to create endpoint for service ${key}`];
+        recorder.event(desired, "Warning", reason, `${text}: ${errorMessage(error)}`);
+        throw error;
+      }
+    };
+
     const queue = createWorkQueue(ctx, {
       name: "endpoints-controller",
       workers: 5,
@@ -50,20 +67,10 @@ export const endpointsController: Controller = {
         if (!hasManagedEndpoints(service)) return;
         const selected = podsForService(pods, service);
         const desired = planEndpoints(service, selected, current, triggerTimes.recordSync(key, service, selected));
-        if (!desired) return;
-        try {
-          if (current) await client.update(namespace, desired);
-          else await client.create(namespace, desired);
-        } catch (error) {
-          if (isNamespaceTerminating(error)) return;
-          const [reason, text] = current
-            ? ["FailedToUpdateEndpoint", `Failed to update endpoint ${key}`]
-            : ["FailedToCreateEndpoint", `Failed to create endpoint for service ${key}`];
-          recorder.event(desired, "Warning", reason, `${text}: ${errorMessage(error)}`);
-          throw error;
-        }
+        if (desired) await writeEndpoints(key, current, desired);
       },
     });
+
     let isStarting = true;
     const cleanups = [
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
@@ -71,10 +78,10 @@ export const endpointsController: Controller = {
         canWait: true,
         // At startup, queue the existing Endpoints, so that any whose Service no longer exists are deleted. Skip
         // Endpoints that are used for leader election, which never have a Service.
-        add: (endpoints) =>
-          (isStarting || ctx.isInitialSync?.()) &&
-          endpoints.metadata.annotations?.[LEADER_ANNOTATION] === undefined &&
-          queue.add(keyOf(endpoints)),
+        add: (added) => {
+          const isAtStartup = isStarting || ctx.isInitialSync?.();
+          if (isAtStartup && added.metadata.annotations?.[LEADER_ANNOTATION] === undefined) queue.add(keyOf(added));
+        },
         delete: (endpoints) => queue.add(keyOf(endpoints)),
       }),
     ];

@@ -26,8 +26,22 @@ export function kindOf(path: string): FileKind | undefined {
 
 const MAX_SYMLINKS = 40;
 
+interface PendingPathSegment {
+  readonly name: string;
+  /** Whether the segment is part of a link's target, which must exist. */
+  readonly isFromLink: boolean;
+  /** Whether the name is already escaped for the host. */
+  readonly isEscaped: boolean;
+}
+
+const hostPathOfSegment = (
+  parentPath: string,
+  { name, isEscaped }: PendingPathSegment,
+  hostPath: HostPathOf,
+): string => (isEscaped ? join(parentPath, name) : hostPath(parentPath, name));
+
 /** Splits a path into a stack of segments, with the first segment on top. */
-const toSegmentStack = (path: string, isFromLink = false) =>
+const toSegmentStack = (path: string, { isFromLink = false } = {}): PendingPathSegment[] =>
   path
     .split("/")
     .filter((name) => name !== "" && name !== ".")
@@ -43,8 +57,8 @@ function resolvePath(
   root: string,
   from: readonly string[],
   path: string,
-  isNodeDisk: boolean,
   hostPath: HostPathOf,
+  { isNodeDisk = false } = {},
 ): readonly string[] | undefined {
   const resolved: string[] = [];
   const pending = [
@@ -60,9 +74,8 @@ function resolvePath(
       continue;
     }
     if (parentKind === "file" || parentKind === "link") return undefined;
-    const parentPath = join(root, ...resolved);
-    // `hostPath` escapes a name for the host. The names in `from` are already escaped.
-    const entryPath = segment.isEscaped ? join(parentPath, segment.name) : hostPath(parentPath, segment.name);
+
+    const entryPath = hostPathOfSegment(join(root, ...resolved), segment, hostPath);
     const entryKind = parentKind && kindOf(entryPath);
     if (entryKind === undefined && segment.isFromLink) return undefined;
     if (entryKind !== "link") {
@@ -70,10 +83,13 @@ function resolvePath(
       parentKind = entryKind;
       continue;
     }
+
     const target = readlinkSync(entryPath);
-    if (++linksFollowed > MAX_SYMLINKS || (target.startsWith("/") && !isNodeDisk)) return undefined;
-    if (target.startsWith("/")) resolved.length = 0;
-    pending.push(...toSegmentStack(target, true));
+    const isAbsolute = target.startsWith("/");
+    linksFollowed++;
+    if (linksFollowed > MAX_SYMLINKS || (isAbsolute && !isNodeDisk)) return undefined;
+    if (isAbsolute) resolved.length = 0;
+    pending.push(...toSegmentStack(target, { isFromLink: true }));
   }
   return resolved;
 }
@@ -86,9 +102,9 @@ export function isWithinFolder(stateFolder: string, folder: string, path: string
   // The root of the volume's disk is two levels below `stateFolder`, such as `nodes/<name>`.
   const [diskType = "", name = "", ...pathOnDisk] = relative(stateFolder, folder).split(sep);
   const root = join(stateFolder, diskType, name);
-  const volume = resolvePath(root, pathOnDisk, "", diskType === "nodes", hostPath);
+  const volume = resolvePath(root, pathOnDisk, "", hostPath, { isNodeDisk: diskType === "nodes" });
   // A broken path to the volume itself is reported separately.
   if (!volume) return true;
-  const target = resolvePath(root, volume, path, false, hostPath);
+  const target = resolvePath(root, volume, path, hostPath);
   return target !== undefined && volume.every((segment, i) => segment === target[i]);
 }

@@ -166,8 +166,148 @@ function canProbe(
   return hasPort && areAllListenersKnown && runtime.ip !== undefined && containers.listens(runtime.ip);
 }
 
+/** The parts of the runner with which programs are started. */
+interface ProgramStarterDependencies {
+  readonly host: ProgramHost;
+  /** Tracks the work for which `Runner.whenIdle` waits. */
+  readonly work: PodWork;
+  /** Starts a deferred program. */
+  readonly wake: ReturnType<typeof createLazyStarter>;
+  readonly onChange: RunnerOptions["onChange"];
+  /** Pods with `hostNetwork`. */
+  readonly usesHostNetwork: WeakSet<PodRuntime>;
+}
+
+type StartActivity = ReturnType<typeof classifyContainer>;
+
+/** The steps of one start of a container's program. */
+class ProgramStarter {
+  private readonly snapshot: ReturnType<RuntimeHelper["takeSnapshot"]>;
+
+  constructor(
+    private readonly options: RunnerOptions,
+    private readonly dependencies: ProgramStarterDependencies,
+    private readonly pod: Pod,
+    private readonly runtime: PodRuntime,
+    private readonly c: ContainerRuntime,
+  ) {
+    this.snapshot = options.helper.takeSnapshot(pod, c);
+  }
+
+  /** Creates the program, and starts it unless it can be deferred. Returns an error message if it cannot start. */
+  start(): string | undefined {
+    const { options, pod, runtime, c, snapshot } = this;
+    const standIn = options.standInFor?.(pod, c.spec);
+    const opaque = !standIn && isOpaque(options, pod, c);
+    const isBatchMain = c.role === "main" && isBatchPod(pod);
+    if (opaque) c.prediction = predictPlaceholder(c.prediction, isBatchMain);
+    if (c.prediction?.fault !== undefined) return c.prediction.fault;
+    const activity = standIn ? "acts" : this.classify(opaque);
+    if (c.state.kind !== "running") return undefined;
+
+    if (c.restarts > 0) options.logs.skipped.clear(runtime.uid, c.spec.name);
+    const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
+    if (placeholder) this.reportPlaceholder(placeholder);
+
+    c.program = new ContainerProgram(this.dependencies.host, runtime, c, {
+      snapshot,
+      startedAt: this.startTime(activity, Date.parse(c.state.startedAt)),
+      isRoutine: isRoutine(pod, c),
+      placeholder,
+      // An idle process that replaces the command need not exit by itself, because the kubelet terminates it.
+      mustEnd: !placeholder && (c.role === "init" || isBatchMain),
+      standIn,
+    });
+    if (activity !== "none") this.wakePortConflicts(activity);
+    return this.canDefer(activity) ? undefined : this.startNow(c.program, activity);
+  }
+
+  private launchConfig(): LaunchConfig {
+    const { options, runtime, c, snapshot } = this;
+    return options.helper.launchConfigOf(runtime, c, c.spec, snapshot);
+  }
+
+  private classify(opaque: boolean): StartActivity {
+    if (opaque) return "none";
+    return classifyContainer(this.options.containers, this.c, this.pod.spec ?? {}, () => this.launchConfig());
+  }
+
+  private willComplete(): boolean {
+    return runsToCompletion(this.c, this.pod.spec?.restartPolicy ?? "Always");
+  }
+
+  private reportPlaceholder(placeholder: Skip): void {
+    const { options, pod, runtime, c } = this;
+    // Write the record of an unsimulated command to disk only if the container will exit. Long-running containers
+    // keep the record in memory, because there can be thousands of them.
+    if (c.role === "init" || this.willComplete()) this.dependencies.host.record(runtime, c, placeholder);
+    else options.onSkip?.(pod, c.spec.name, placeholder);
+  }
+
+  private startTime(activity: StartActivity, reportedStart: number): number {
+    const { clock } = this.options;
+    // The start time in the status has only whole seconds, so prefer the exact current time. The reported time is
+    // used only for a program that need not run now, and whose container started at least a second ago.
+    return activity === "acts" || clock.now() - reportedStart < 1000 ? clock.now() : reportedStart;
+  }
+
+  /** Starts the deferred programs of containers that use one of this container's ports. */
+  private wakePortConflicts(activity: StartActivity): void {
+    const { runtime, c } = this;
+    const { containers, pods } = this.options;
+    const { work, wake, usesHostNetwork } = this.dependencies;
+    const conflicts = findPortConflicts(runtime, c, {
+      containers,
+      usesHostNetwork: usesHostNetwork.has(runtime),
+      pods,
+    });
+    if (conflicts.length === 0) return;
+
+    const wakeUps = conflicts.map(([other, conflicting]) => wake(other, conflicting));
+    // Let the conflicting containers finish starting before waking this one, so that they get the port.
+    work.begin(
+      runtime,
+      Promise.allSettled(wakeUps).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
+    );
+  }
+
+  private canDefer(activity: StartActivity): boolean {
+    const isIdle = activity === "waits" || (activity === "none" && !this.willComplete());
+    return isIdle && !hasMountBelowReadOnly(this.pod.spec, this.c.spec);
+  }
+
+  private startNow(program: ContainerProgram, activity: StartActivity): string | undefined {
+    const { runtime, c } = this;
+    const { work, onChange } = this.dependencies;
+    try {
+      program.start();
+    } catch (error) {
+      delete c.program;
+      return this.describeStartError(error);
+    }
+
+    // The running program now decides when the container exits, so replace the predicted exit.
+    if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
+    // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
+    // see a running container and try to attach to it.
+    work.begin(runtime, c.spec.stdin ? program.whenExited() : program.whenIdle());
+    // On a busy machine the program may not be listening yet at the first sync, so sync again once it is idle.
+    const hasProbes = Object.values(PROBES).some((type) => c.spec[type]);
+    if (hasProbes) void program.whenIdle().then(() => onChange(runtime));
+    return undefined;
+  }
+
+  private describeStartError(error: unknown): string | undefined {
+    const { code, place, message } = error as { code?: string; place?: string; message: string };
+    // `place` is the path of a mount point that could not be created.
+    if (place !== undefined) return this.options.helper.mountPointErrorMessage(this.pod, this.c, place, message);
+    const { command, args } = this.launchConfig();
+    return startErrorMessage(command?.[0] ?? args?.[0] ?? "", code);
+  }
+}
+
 export function createRunner(options: RunnerOptions): Runner {
-  const { containers, logs, clock, helper, find, kubernetesVersion } = options;
+  const { containers, logs, clock, find, kubernetesVersion } = options;
   const work = new PodWork();
   const onChange = (runtime: PodRuntime): void => {
     if (!work.isWatched(runtime)) options.onChange(runtime);
@@ -180,6 +320,7 @@ export function createRunner(options: RunnerOptions): Runner {
 
   const host = createProgramHost(options, onChange);
 
+  /** Runs a lifecycle hook, and resolves to whether it succeeded. */
   const hook = (
     runtime: PodRuntime,
     c: ContainerRuntime,
@@ -228,72 +369,7 @@ export function createRunner(options: RunnerOptions): Runner {
       const target =
         c.role === "ephemeral" && runtime.containers.find(({ spec }) => spec.name === c.spec.targetContainerName);
       if (target) void wake(runtime, target).catch(() => {});
-      const restartPolicy = pod.spec?.restartPolicy ?? "Always";
-      const snapshot = helper.takeSnapshot(pod, c);
-      const launchConfig = (): LaunchConfig => helper.launchConfigOf(runtime, c, c.spec, snapshot);
-      const standIn = options.standInFor?.(pod, c.spec);
-      const opaque = !standIn && isOpaque(options, pod, c);
-      const isBatchMain = c.role === "main" && isBatchPod(pod);
-      if (opaque) c.prediction = predictPlaceholder(c.prediction, isBatchMain);
-      if (c.prediction?.fault !== undefined) return c.prediction.fault;
-      let activity: ReturnType<typeof classifyContainer> = "acts";
-      if (!standIn) activity = opaque ? "none" : classifyContainer(containers, c, pod.spec ?? {}, launchConfig);
-      if (c.state.kind !== "running") return undefined;
-      if (c.restarts > 0) logs.skipped.clear(runtime.uid, c.spec.name);
-      const placeholder = activity === "none" ? placeholderSkip(c, opaque) : undefined;
-      // Write the record of an unsimulated command to disk only if the container will exit. Long-running containers
-      // keep the record in memory, because there can be thousands of them.
-      if (placeholder && (c.role === "init" || runsToCompletion(c, restartPolicy)))
-        host.record(runtime, c, placeholder);
-      else if (placeholder) options.onSkip?.(pod, c.spec.name, placeholder);
-      const reportedStart = Date.parse(c.state.startedAt);
-      // The start time in the status has only whole seconds, so prefer the exact current time. The reported time is
-      // used only for a program that need not run now, and whose container started at least a second ago.
-      const startedAt = activity === "acts" || clock.now() - reportedStart < 1000 ? clock.now() : reportedStart;
-      c.program = new ContainerProgram(host, runtime, c, {
-        snapshot,
-        startedAt,
-        isRoutine: isRoutine(pod, c),
-        placeholder,
-        // An idle process that replaces the command need not exit by itself, because the kubelet terminates it.
-        mustEnd: !placeholder && (c.role === "init" || isBatchMain),
-        standIn,
-      });
-      const conflicts =
-        activity === "none"
-          ? []
-          : findPortConflicts(runtime, c, {
-              containers,
-              usesHostNetwork: usesHostNetwork.has(runtime),
-              pods: options.pods,
-            });
-      const wakeUps = conflicts.map(([other, conflicting]) => wake(other, conflicting));
-      // Let the conflicting containers finish starting before waking this one, so that they get the port.
-      if (wakeUps.length > 0)
-        work.begin(
-          runtime,
-          Promise.allSettled(wakeUps).then(() => (activity === "waits" ? wake(runtime, c).catch(() => {}) : undefined)),
-        );
-      const canDefer = activity === "waits" || (activity === "none" && !runsToCompletion(c, restartPolicy));
-      if (canDefer && !hasMountBelowReadOnly(pod.spec, c.spec)) return undefined;
-      try {
-        c.program.start();
-      } catch (error) {
-        delete c.program;
-        const { code, place, message } = error as { code?: string; place?: string; message: string };
-        // `place` is the path of a mount point that could not be created.
-        if (place !== undefined) return helper.mountPointErrorMessage(pod, c, place, message);
-        const { command, args } = launchConfig();
-        return startErrorMessage(command?.[0] ?? args?.[0] ?? "", code);
-      }
-      // The running program now decides when the container exits, so replace the predicted exit.
-      if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
-      // If stdin is open, delay the status update briefly in case the program exits at once. Otherwise, a client would
-      // see a running container and try to attach to it.
-      work.begin(runtime, c.spec.stdin ? c.program.whenExited() : c.program.whenIdle());
-      // On a busy machine the program may not be listening yet at the first sync, so sync again once it is idle.
-      if (Object.values(PROBES).some((type) => c.spec[type])) void c.program.whenIdle().then(() => onChange(runtime));
-      return undefined;
+      return new ProgramStarter(options, { host, work, wake, onChange, usesHostNetwork }, pod, runtime, c).start();
     },
     afterStart(runtime, c) {
       const { program, spec } = c;
@@ -340,7 +416,9 @@ export function createRunner(options: RunnerOptions): Runner {
     stopAll() {
       // Avoid accessing `containers` if nothing has started, because the first access loads all programs.
       if (hasStartedAnyContainer) containers.checkpoint();
-      for (const runtime of options.pods()) for (const c of allContainers(runtime)) c.program?.end(0);
+      for (const runtime of options.pods()) {
+        for (const c of allContainers(runtime)) c.program?.end(0);
+      }
       if (hasStartedAnyContainer) containers.forgetProcesses();
     },
   };

@@ -3,7 +3,15 @@ import type { Pod } from "../../client/api.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { isOldID, resolveImage } from "../identity.js";
-import { allContainers, type ContainerExit, isJobPod, newRuntime, type PodRuntime, statusesOf } from "./runtime.js";
+import {
+  allContainers,
+  type ContainerExit,
+  type ContainerRuntime,
+  isJobPod,
+  newRuntime,
+  type PodRuntime,
+  statusesOf,
+} from "./runtime.js";
 
 /**
  * Limits a timestamp to the current time. If the clock was set back, a stored timestamp can lie in the future, which
@@ -21,6 +29,29 @@ const toContainerExit = (terminated: core.ContainerStateTerminated, now: number)
   containerID: terminated.containerID ?? "",
 });
 
+function recoverContainer(container: ContainerRuntime, containerStatus: core.ContainerStatus, now: number): void {
+  container.restarts = containerStatus.restartCount ?? 0;
+  container.ready = containerStatus.ready ?? false;
+  container.started = containerStatus.started ?? false;
+  if (containerStatus.containerID) {
+    container.id = containerStatus.containerID;
+    container.image = resolveImage(container.spec.image ?? "");
+  }
+
+  const { state, lastState } = containerStatus;
+  const last = lastState?.terminated && toContainerExit(lastState.terminated, now);
+  if (last) container.last = last;
+  if (state?.running) {
+    container.state = { kind: "running", startedAt: notAfter(now, state.running.startedAt) ?? "" };
+  } else if (state?.terminated) {
+    container.state = { kind: "terminated", ...toContainerExit(state.terminated, now) };
+  } else if (state?.waiting?.reason === "CrashLoopBackOff" && last) {
+    // The status does not say when the back-off ends. Treat the container as just terminated, so that it restarts at
+    // once.
+    container.state = { kind: "terminated", ...last };
+  }
+}
+
 /** Restores a pod's runtime from its status, after a restart of the process or from a snapshot of the cluster. */
 export function recoverRuntime(pod: Pod, now: number): PodRuntime {
   const runtime = newRuntime(pod, now);
@@ -36,32 +67,17 @@ export function recoverRuntime(pod: Pod, now: number): PodRuntime {
     runtime.killed = true;
     runtime.terminated = true;
   }
+
   const statusByName = new Map<string, core.ContainerStatus>();
   for (const containerStatus of statusesOf(pod)) statusByName.set(containerStatus.name, containerStatus);
   for (const container of allContainers(runtime)) {
     const containerStatus = statusByName.get(container.spec.name);
     if (!containerStatus) continue;
-    container.restarts = containerStatus.restartCount ?? 0;
-    container.ready = containerStatus.ready ?? false;
-    container.started = containerStatus.started ?? false;
-    if (containerStatus.containerID) {
-      container.id = containerStatus.containerID;
-      container.image = resolveImage(container.spec.image ?? "");
-    }
+    recoverContainer(container, containerStatus, now);
     // Earlier versions of mockube never let containers outside Jobs exit. Keep that behaviour for containers that such
     // a version started.
     if (container.id && !isJobPod(pod) && isOldID(container.id, runtime.uid, container.spec.name, container.restarts))
       container.prediction = { stopCode: 0 };
-    const last = containerStatus.lastState?.terminated && toContainerExit(containerStatus.lastState.terminated, now);
-    if (last) container.last = last;
-    if (containerStatus.state?.running)
-      container.state = { kind: "running", startedAt: notAfter(now, containerStatus.state.running.startedAt) ?? "" };
-    else if (containerStatus.state?.terminated)
-      container.state = { kind: "terminated", ...toContainerExit(containerStatus.state.terminated, now) };
-    // The status does not say when the back-off ends. Treat the container as just terminated, so that it restarts at
-    // once.
-    else if (containerStatus.state?.waiting?.reason === "CrashLoopBackOff" && last)
-      container.state = { kind: "terminated", ...last };
   }
   return runtime;
 }

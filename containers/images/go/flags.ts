@@ -3,7 +3,9 @@ import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 
 export class FlagError extends Error {}
 
-export type Defaults = Readonly<Record<string, string | number | boolean>>;
+type GoFlagValue = string | number | boolean;
+/** The default value of each flag, by long name. A flag has the type of its default. */
+export type Defaults = Readonly<Record<string, GoFlagValue>>;
 type GoFlags<T extends Defaults> = {
   readonly [K in keyof T]: T[K] extends boolean ? boolean : T[K] extends number ? number : string;
 };
@@ -14,13 +16,54 @@ function readBoolean(text: string): boolean | undefined {
   return /^(?:0|f|F|false|False|FALSE)$/.test(text) ? false : undefined;
 }
 
+/** Parses the text given for the flag `name` as the type of the flag's default. Throws FlagError. */
+function parseValue(name: string, text: string, defaultValue: GoFlagValue): GoFlagValue {
+  const syntaxError = (parser: string): FlagError =>
+    new FlagError(`invalid argument "${text}" for "--${name}" flag: ${parser}: parsing "${text}": invalid syntax`);
+  if (typeof defaultValue === "boolean") {
+    const value = readBoolean(text);
+    if (value === undefined) throw syntaxError("strconv.ParseBool");
+    return value;
+  }
+  if (typeof defaultValue === "number") {
+    if (!/^-?\d+$/.test(text)) throw syntaxError("strconv.ParseInt");
+    return Number(text);
+  }
+  return text;
+}
+
+interface GoFlagArgument {
+  /** The flag's long name. Empty for an unknown shorthand. */
+  readonly name: string;
+  /** The value in `--name=value`, `-n=value` or `-nvalue`. */
+  readonly attachedValue: string | undefined;
+  /** The flag as it was typed, without a value: `--name` or `-n`. */
+  readonly spelling: string;
+  /** How the error for a missing value refers to the flag. */
+  readonly description: string;
+}
+
+function splitFlag(arg: string, shorthands: Readonly<Record<string, string>>): GoFlagArgument {
+  if (arg.startsWith("--")) {
+    const [name = "", attachedValue] = arg.slice(2).split(/=(.*)/s, 2);
+    return { name, attachedValue, spelling: `--${name}`, description: `--${name}` };
+  }
+  const letter = arg[1];
+  return {
+    name: shorthands[letter] ?? "",
+    attachedValue: arg.length > 2 ? arg.slice(2).replace(/^=/, "") : undefined,
+    spelling: `-${letter}`,
+    description: `'${letter}' in ${arg}`,
+  };
+}
+
 /** Parses flags. `shorthands` maps shorthand letters to long names. Throws FlagError. */
 export function readFlags<T extends Defaults>(
   args: readonly string[],
   defaults: T,
   shorthands: Readonly<Record<string, string>> = {},
 ): { flags: GoFlags<T>; rest: string[] } {
-  const flags: Record<string, string | number | boolean> = { ...defaults };
+  const flags: Record<string, GoFlagValue> = { ...defaults };
   const rest: string[] = [];
   const remaining = [...args];
   while (remaining.length > 0) {
@@ -33,28 +76,12 @@ export function readFlags<T extends Defaults>(
       rest.push(arg);
       continue;
     }
-    const isLong = arg.startsWith("--");
-    // A value may be attached to its flag, as in `--name=value`, `-n=value` or `-nvalue`.
-    const [name = "", attachedValue] = isLong
-      ? arg.slice(2).split(/=(.*)/s, 2)
-      : [shorthands[arg[1]] ?? "", arg.length > 2 ? arg.slice(2).replace(/^=/, "") : undefined];
-    if (!Object.hasOwn(defaults, name))
-      throw new FlagError(unsimulatedOrUnknown(`flag ${isLong ? `--${name}` : arg.slice(0, 2)}`));
-    const kind = typeof defaults[name];
-    const text = attachedValue ?? (kind === "boolean" ? "true" : remaining.shift());
-    if (text === undefined)
-      throw new FlagError(`flag needs an argument: ${isLong ? `--${name}` : `'${arg[1]}' in ${arg}`}`);
-    let value: string | number | boolean | undefined;
-    if (kind === "boolean") value = readBoolean(text);
-    else if (kind === "number") value = /^-?\d+$/.test(text) ? Number(text) : undefined;
-    else value = text;
-    if (value === undefined) {
-      const parser = kind === "boolean" ? "strconv.ParseBool" : "strconv.ParseInt";
-      throw new FlagError(
-        `invalid argument "${text}" for "--${name}" flag: ${parser}: parsing "${text}": invalid syntax`,
-      );
-    }
-    flags[name] = value;
+
+    const { name, attachedValue, spelling, description } = splitFlag(arg, shorthands);
+    if (!Object.hasOwn(defaults, name)) throw new FlagError(unsimulatedOrUnknown(`flag ${spelling}`));
+    const text = attachedValue ?? (typeof defaults[name] === "boolean" ? "true" : remaining.shift());
+    if (text === undefined) throw new FlagError(`flag needs an argument: ${description}`);
+    flags[name] = parseValue(name, text, defaults[name]);
   }
   return { flags: flags as GoFlags<T>, rest };
 }

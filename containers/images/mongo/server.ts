@@ -31,6 +31,7 @@ interface MemberMessage {
   readonly changes?: readonly MongoChange[];
 }
 
+/** The replica set state that a member keeps across restarts. */
 interface StoredSet {
   readonly config: MongoSetConfig;
   readonly host: string;
@@ -41,6 +42,7 @@ interface StoredSet {
 export interface MongoSettings {
   readonly version: string;
   readonly port: number;
+  /** The data directory. */
   readonly folder: string;
   /** The name of the replica set. */
   readonly set?: string | undefined;
@@ -54,14 +56,18 @@ export class MongoServer implements PeerHandler {
   /** A random ID by which the server recognizes itself, whichever host name it is reached under. */
   readonly id = randomBytes(12).toString("hex");
   readonly startedAt: number;
+  /** When the oplog last changed, or else when the server started. */
   writtenAt: number;
   readonly store: MongoStore;
   readonly view: ReplicaSetView;
   readonly links: PeerLinks;
+  /** The last heartbeat that was broadcast, as JSON. */
   private lastBroadcast = "";
+  /** The last contents written to `replicaSetFile`. */
   private lastSaved = "";
   private readonly decisionTimer: NextDecision;
   private isClosed = false;
+  /** Ends the wait in `handOver`. */
   private onHandedOver: () => void = () => {};
 
   constructor(
@@ -74,15 +80,20 @@ export class MongoServer implements PeerHandler {
     this.view = new ReplicaSetView((text) => settings.log(text));
     this.links = new PeerLinks(process, this);
     this.decisionTimer = new NextDecision(process, () => this.onChange());
-    if (this.set === undefined || process.files.kind(this.replicaSetFile) !== "file") return;
-    const { config, host, term, vote } = JSON.parse(
-      Buffer.from(process.files.read(this.replicaSetFile)).toString(),
-    ) as StoredSet;
+    if (this.set !== undefined) this.restoreReplicaSet();
+  }
+
+  private restoreReplicaSet(): void {
+    const { files } = this.process;
+    if (files.kind(this.replicaSetFile) !== "file") return;
+    const text = Buffer.from(files.read(this.replicaSetFile)).toString();
+    const { config, host, term, vote } = JSON.parse(text) as StoredSet;
     this.view.installConfig(config, host);
     this.view.term = term;
     this.view.vote = vote;
   }
 
+  /** The name of the replica set. Undefined for a standalone server. */
   get set(): string | undefined {
     return this.settings.set;
   }
@@ -164,31 +175,41 @@ export class MongoServer implements PeerHandler {
    * rejected.
    */
   onMessage(message: unknown): string | undefined {
-    const { view, store, links } = this;
+    const { view } = this;
     if (!isMessage(message)) return undefined;
     const { host, to, news: heartbeat, last = "", from, changes } = message;
     if (changes) {
-      if (host !== view.primary) return host;
-      const wereApplied = store.applyEntries(from ?? 0, changes);
-      // If earlier entries are missing, report this member's position so that the primary sends them.
-      if (wereApplied) this.writtenAt = this.process.now();
-      else links.send(host, this.stateFor(host));
+      if (host === view.primary) this.applyFromPrimary(host, from ?? 0, changes);
       return host;
     }
+
     // Reject a heartbeat from another replica set, or one that is addressed to another member.
     const isForOtherMember = view.me !== undefined && view.host !== to;
     if (!heartbeat || heartbeat.config._id !== this.set || isForOtherMember) return undefined;
     view.onHeartbeat(heartbeat, to, this.process.now());
-    if (heartbeat.position === store.length && last === store.lastId) return host;
+    this.synchronizeOplog(host, heartbeat, last);
+    return host;
+  }
+
+  private applyFromPrimary(primary: string, position: number, changes: readonly MongoChange[]): void {
+    const wereApplied = this.store.applyEntries(position, changes);
+    // If earlier entries are missing, report this member's position so that the primary sends them.
+    if (wereApplied) this.writtenAt = this.process.now();
+    else this.links.send(primary, this.stateFor(primary));
+  }
+
+  /** Sends or requests entries if the oplog of the member `host`, which ends with `lastId`, differs from this one. */
+  private synchronizeOplog(host: string, heartbeat: MongoHeartbeat, lastId: string): void {
+    const { view, store, links } = this;
+    if (heartbeat.position === store.length && lastId === store.lastId) return;
     if (view.role === "PRIMARY" && heartbeat.role !== "ARBITER")
       links.send(host, {
         host: view.host,
         to: host,
-        ...store.entriesSince(heartbeat.position, last),
+        ...store.entriesSince(heartbeat.position, lastId),
       } satisfies MemberMessage);
     // This secondary is out of date, so send its position. The primary replies with the missing oplog entries.
     if (view.role === "SECONDARY" && heartbeat.role === "PRIMARY") links.send(host, this.stateFor(host));
-    return host;
   }
 
   onDisconnect(host: string): void {
@@ -203,8 +224,10 @@ export class MongoServer implements PeerHandler {
     const { view, links, process, store } = this;
     if (this.isClosed || !view.config) return;
     view.evaluate(process.now(), store.length);
-    for (const { host } of view.members)
+    for (const { host } of view.members) {
       if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
+    }
+
     // Compare heartbeats with the oplog position fixed at 0, so that a write alone does not trigger a broadcast.
     const heartbeat = JSON.stringify({ ...view.heartbeat(0) });
     if (heartbeat !== this.lastBroadcast) {
@@ -212,6 +235,7 @@ export class MongoServer implements PeerHandler {
       links.broadcast();
     }
     this.save();
+
     if (view.role !== "PRIMARY" && (view.primary || view.connected.size === 0)) this.onHandedOver();
     this.decisionTimer.schedule(view.nextDeadline(process.now()));
   }

@@ -56,38 +56,60 @@ function requireConfig({ view, set }: MongoServer): MongoSetConfig {
   return view.config;
 }
 
+/** Returns how many seconds a member has been running or connected, or 0 if it is unreachable. */
+function memberUptime({ view, startedAt }: MongoServer, host: string, now: number): number {
+  const since = host === view.host ? startedAt : view.connected.get(host)?.since;
+  return since === undefined ? 0 : Math.floor((now - since) / 1000);
+}
+
+/** Returns the fields that name the member from which another replicates. Only a secondary has such a source. */
+function syncSourceFields(config: MongoSetConfig, role: keyof typeof STATES, primary: string): MongoDocument {
+  if (role !== "SECONDARY") return { syncSourceHost: "", syncSourceId: -1 };
+  return { syncSourceHost: primary, syncSourceId: config.members.find(({ host }) => host === primary)?._id ?? -1 };
+}
+
+/** Builds one entry of `members` in the reply to `replSetGetStatus`. */
+function memberStatus(
+  server: MongoServer,
+  config: MongoSetConfig,
+  { _id, host }: MongoSetConfig["members"][number],
+  now: number,
+): MongoDocument {
+  const { view } = server;
+  const isMe = host === view.host;
+  const peer = view.connected.get(host);
+  const role = isMe ? view.role : (peer?.heartbeat.role ?? "DOWN");
+  const isUp = isMe || peer !== undefined;
+  const writtenAt = isUp ? server.writtenAt : 0;
+  const optime = { ts: timestamp(writtenAt), t: long(isUp ? view.term : -1) };
+  return {
+    _id,
+    name: host,
+    health: Number(isUp),
+    state: STATES[role],
+    stateStr: isUp ? role : "(not reachable/healthy)",
+    uptime: memberUptime(server, host, now),
+    ...(role === "ARBITER" ? {} : { optime, optimeDate: date(writtenAt) }),
+    ...syncSourceFields(config, role, view.primary ?? ""),
+    infoMessage: "",
+    ...(isMe && role === "PRIMARY"
+      ? { electionTime: timestamp(view.electedAt), electionDate: date(view.electedAt) }
+      : {}),
+    configVersion: isUp ? config.version : -1,
+    configTerm: isUp ? config.term : -1,
+    ...(isMe ? { self: true } : {}),
+    lastHeartbeatMessage: "",
+  };
+}
+
 function replicaSetStatus({ server }: MongoCall): MongoDocument {
-  const { view, process, store, startedAt } = server;
+  const { view, process, store } = server;
   const config = requireConfig(server);
   const now = process.now();
   const primary = view.primary ?? "";
-  const members = config.members.map(({ _id, host }) => {
-    const isMe = host === view.host;
-    const peer = view.connected.get(host);
-    const role = isMe ? view.role : (peer?.heartbeat.role ?? "DOWN");
-    const isUp = isMe || peer !== undefined;
-    const optime = { ts: timestamp(isUp ? server.writtenAt : 0), t: long(isUp ? view.term : -1) };
-    return {
-      _id,
-      name: host,
-      health: Number(isUp),
-      state: STATES[role],
-      stateStr: isUp ? role : "(not reachable/healthy)",
-      uptime: isUp ? Math.floor((now - (isMe ? startedAt : peer!.since)) / 1000) : 0,
-      ...(role === "ARBITER" ? {} : { optime, optimeDate: date(isUp ? server.writtenAt : 0) }),
-      syncSourceHost: role === "SECONDARY" ? primary : "",
-      syncSourceId: role === "SECONDARY" ? (config.members.find((member) => member.host === primary)?._id ?? -1) : -1,
-      infoMessage: "",
-      ...(isMe && role === "PRIMARY"
-        ? { electionTime: timestamp(view.electedAt), electionDate: date(view.electedAt) }
-        : {}),
-      configVersion: isUp ? config.version : -1,
-      configTerm: isUp ? config.term : -1,
-      ...(isMe ? { self: true } : {}),
-      lastHeartbeatMessage: "",
-    };
-  });
+  const members = config.members.map((member) => memberStatus(server, config, member, now));
   const voting = config.members.filter(({ votes }) => votes > 0);
+  const writableVoting = voting.filter(({ arbiterOnly }) => !arbiterOnly);
   return {
     set: config._id,
     date: date(now),
@@ -97,9 +119,9 @@ function replicaSetStatus({ server }: MongoCall): MongoDocument {
     syncSourceId: members.find(({ name }) => name === view.host)?.syncSourceId ?? -1,
     heartbeatIntervalMillis: long(2000),
     majorityVoteCount: view.majority,
-    writeMajorityCount: Math.min(view.majority, voting.filter(({ arbiterOnly }) => !arbiterOnly).length),
+    writeMajorityCount: Math.min(view.majority, writableVoting.length),
     votingMembersCount: voting.length,
-    writableVotingMembersCount: voting.filter(({ arbiterOnly }) => !arbiterOnly).length,
+    writableVotingMembersCount: writableVoting.length,
     members,
     ok: 1,
     ...(store.length > 0 ? { operationTime: timestamp(server.writtenAt) } : {}),

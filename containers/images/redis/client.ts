@@ -7,9 +7,17 @@ import { encode, RedisError, RedisReader, type RedisReply } from "./protocol.js"
 /** Thrown when the client cannot connect to the server, or loses its connection. */
 export class RedisConnectionError extends Error {}
 
+/** Words a failed name lookup or connection as the image's C library does. Rethrows any other error. */
+function describeConnectError(process: Process, error: unknown): string {
+  if (error instanceof NameError) return isGnu(process.files) ? "Name or service not known" : "Name does not resolve";
+  if (error instanceof Unreachable) return error.message;
+  throw error;
+}
+
 export class RedisClient {
   private connection: ClientConnection | undefined;
   private reader = new RedisReader();
+  /** The number of the selected database. */
   db: number;
   isInTransaction = false;
   host: string;
@@ -36,13 +44,10 @@ export class RedisClient {
     try {
       this.connection = await connect(this.process, host, port);
     } catch (error) {
-      let reason: string | undefined;
-      if (error instanceof NameError)
-        reason = isGnu(this.process.files) ? "Name or service not known" : "Name does not resolve";
-      else if (error instanceof Unreachable) reason = error.message;
-      if (reason === undefined) throw error;
+      const reason = describeConnectError(this.process, error);
       throw new RedisConnectionError(`Could not connect to Redis at ${host}:${port}: ${reason}\n`);
     }
+
     this.reader = new RedisReader();
     if (password !== undefined) {
       const reply = await this.request(["AUTH", ...(user === undefined ? [] : [user]), password]);
@@ -53,11 +58,13 @@ export class RedisClient {
 
   /** Follows a MOVED or ASK redirection. Returns undefined for any other reply. */
   async followRedirect(reply: RedisReply): Promise<{ readonly slot: string } | undefined> {
-    const [, redirectType, slot, host, port] =
-      (reply instanceof RedisError && /^(MOVED|ASK) (\d+) (.*):(\d+)$/.exec(reply.message)) || [];
+    if (!(reply instanceof RedisError)) return undefined;
+    const [, redirectType, slot, host, port] = /^(MOVED|ASK) (\d+) (.*):(\d+)$/.exec(reply.message) ?? [];
     if (redirectType === undefined) return undefined;
+
     this.close();
-    [this.host, this.port] = [host || this.host, Number(port)];
+    this.host = host || this.host;
+    this.port = Number(port);
     await this.ensureConnected();
     if (redirectType === "ASK") await this.request(["ASKING"]);
     return { slot };

@@ -25,10 +25,11 @@ const LOCK_WAIT_SECONDS = 50;
 /** The errors that MySQL raises only in strict mode. */
 const STRICT_ERRORS = ["badValue", "badDate", "outOfRange", "tooLong", "truncated", "noDefault"];
 
+const SLOW_STATEMENT_MS = 100;
 /** After a slow statement, all servers in this thread pause for as long as it took, to keep the cluster responsive. */
 let pause: Promise<void> | undefined;
 
-/** Runs `work` once the current pause has ended. If `work` takes more than 100 ms, starts a new pause. */
+/** Runs `work` once the current pause has ended. If `work` is slow, starts a new pause. */
 export async function throttled<T>(work: () => T): Promise<T> {
   while (pause) await pause;
   const elapsed = stopwatch();
@@ -36,7 +37,10 @@ export async function throttled<T>(work: () => T): Promise<T> {
     return work();
   } finally {
     const ms = elapsed();
-    if (ms > 100) pause = new Promise((resolve) => setTimeout(resolve, ms)).then(() => (pause = undefined));
+    if (ms > SLOW_STATEMENT_MS)
+      pause = new Promise((resolve) => setTimeout(resolve, ms)).then(() => {
+        pause = undefined;
+      });
   }
 }
 
@@ -52,6 +56,7 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
     ...["CREATE", "ALTER", "DROP"].flatMap((verb) => [`${verb} USER`, `${verb} ROLE`]),
   );
   if (accountCommand) return translateUser(context, accountCommand, user);
+
   if (tokens.take("INSERT")) return translateInsert(context);
   if (tokens.take("UPDATE")) return translateUpdate(context);
   if (tokens.take("DELETE FROM")) return translateDelete(context);
@@ -63,12 +68,38 @@ export function translate(context: SqlContext, user: SqlUser): SqlPlan {
   if (tokens.take("TRUNCATE TABLE", "TRUNCATE")) return truncateTable(context);
   if (tokens.take("GRANT")) return translateGrant(context, user);
   if (tokens.take("CREATE", "ALTER", "DROP")) tokens.unexpected();
+
   const { sql, columns } = translateQuery(context);
   const checks = constantChecks(
     context,
     columns.map((column) => column.sql),
   );
   return { tag: "SELECT", statements: [...checks, sql], columns };
+}
+
+/**
+ * Builds a statement's reply. `results` holds the rows of each SQLite statement, and `changes` counts the changed rows.
+ */
+function buildReply(
+  context: SqlContext,
+  { tag, columns, records }: SqlPlan,
+  results: readonly (readonly (readonly SqlScalar[])[])[],
+  changes: number,
+): SqlReply {
+  const { product } = context.tokens.dialect;
+  return {
+    tag,
+    records: tag === "INSERT" ? (records ?? changes) : undefined,
+    count: ROW_CHANGE.test(tag) ? changes : undefined,
+    // If an UPDATE has several results, the first is the number of matched rows.
+    matched: tag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
+    columns: columns?.map(({ name, type, isRequired }) => ({
+      name,
+      isNumber: isNumeric(type) || (type.kind === "boolean" && !context.isPostgres),
+      isRequired,
+    })),
+    rows: columns && results.at(-1)?.map((row) => row.map((value, i) => formatValue(value, columns[i].type, product))),
+  };
 }
 
 export class SqlSession {
@@ -81,6 +112,7 @@ export class SqlSession {
   keepsLock = false;
   /** The kind of read lock that this session holds, if any. While it holds one, its own writes fail too. */
   readLock: "global" | "tables" | undefined;
+  /** The state of the current transaction. Undefined outside a transaction. */
   transaction: SqlReply["transaction"];
   private hasWritten = false;
   /** The events that the current transaction adds to the binary log when it commits. */
@@ -98,9 +130,10 @@ export class SqlSession {
     this.memory = new Allocation(process);
   }
 
+  /** Returns what the translation of a statement needs from this session. */
   contextOf(tokens: SqlTokens): SqlContext {
     const { server, user, database, variables } = this;
-    const { isPostgres, version } = server.dialect;
+    const { isPostgres } = server.dialect;
     const catalog = server.store.catalog(this);
     const account = (host: string): string => (isPostgres ? user.name : `${user.name}@${host}`);
     const builtIns = new Map<string, SqlScalar>([
@@ -110,21 +143,29 @@ export class SqlSession {
     ]);
     const constant = (name: string) =>
       [builtIns, variables, server.variables].find((values) => values.has(name))?.get(name);
-    const authorize = (privilege: string, database: string, name = ""): void => {
+    const authorize = this.createAuthorizer(catalog);
+    return { tokens, isPostgres, database, catalog, scope: new SqlScope(), constant, authorize };
+  }
+
+  /** Creates the function that throws SqlError unless the session's user has a privilege on a database or table. */
+  private createAuthorizer(catalog: SqlContext["catalog"]): SqlContext["authorize"] {
+    const { user } = this;
+    const { isPostgres, version } = this.server.dialect;
+    return (privilege, database, name = "") => {
       // In PostgreSQL, CREATE is a privilege on the schema `public`. Before version 15, every user has it.
       const isSchemaPrivilege = isPostgres && privilege === "CREATE";
-      const owner =
-        isPostgres &&
-        catalog.get<{ owner: string }>(isSchemaPrivilege ? `database:${database}` : tableKey({ database, name }))
-          ?.owner;
-      if (owner === user.name || (isSchemaPrivilege && !isAtLeast(version, "15"))) return;
+      if (isPostgres) {
+        const key = isSchemaPrivilege ? `database:${database}` : tableKey({ database, name });
+        if (catalog.get<{ owner: string }>(key)?.owner === user.name) return;
+      }
+      if (isSchemaPrivilege && !isAtLeast(version, "15")) return;
+
       // In PostgreSQL, a grant on the schema does not cover its tables.
       const widerScopes = isPostgres && !isSchemaPrivilege ? [] : [`${database}.*`];
       if (isGranted(user, privilege, `${database}.${name}`, ...widerScopes)) return;
       if (isSchemaPrivilege) fail("other", "permission denied for schema public");
       fail("tableDenied", user.name, this.host, name, privilege);
     };
-    return { tokens, isPostgres, database, catalog, scope: new SqlScope(), constant, authorize };
   }
 
   /** Executes a statement. Throws SqlError. */
@@ -143,7 +184,7 @@ export class SqlSession {
       if (this.transaction === "failed") fail("aborted");
       return (await server.flavor.execute(this, tokens)) ?? (await this.run(tokens));
     } catch (error) {
-      // after some errors, SQLite has rolled back the whole transaction
+      // After some errors, SQLite has rolled back the whole transaction.
       const wasRolledBack = this.hasWritten && !server.store.writer.isInTransaction;
       const abortsTransaction = isPostgres && !server.initialization?.shouldSkip(error);
       if (this.transaction && (abortsTransaction || wasRolledBack)) this.finish("failed");
@@ -178,7 +219,7 @@ export class SqlSession {
     const { store, binlog } = this.server;
     try {
       if (!this.hasWritten) return;
-      // a primary that is demoted during a transaction must not commit it
+      // A primary that is demoted during a transaction must not commit it.
       this.checkWritable();
       if (this.events.length > 0) binlog.addLocal(this.events);
       store.commit();
@@ -201,6 +242,7 @@ export class SqlSession {
     else if (store.writer.isInTransaction) store.writer.query("ROLLBACK");
   }
 
+  /** Waits for the store's write lock. Only MySQL's wait has a timeout. */
   lock(): Promise<void> {
     const { store, dialect } = this.server;
     const seconds = Number(this.setting("innodb_lock_wait_timeout") ?? LOCK_WAIT_SECONDS);
@@ -245,14 +287,15 @@ export class SqlSession {
     const verb = tokens.key();
     const isChange = ROW_CHANGE.test(verb);
     const isDefinition = /^(?:CREATE|ALTER|DROP|TRUNCATE|GRANT)$/.test(verb);
-    if (!isChange && !isDefinition) return throttled(() => this.runPlan(tokens, false));
+    if (!isChange && !isDefinition) return throttled(() => this.runPlan(tokens, { isWrite: false }));
+
     if (this.readLock) fail("readLock");
     this.checkWritable();
     // In MySQL, a schema change first commits the open transaction.
     if (isDefinition && !dialect.isPostgres) this.commit();
     else if (this.variables.get("@@autocommit") === 0) this.transaction = "open";
     await this.lock();
-    const reply = await throttled(() => this.runPlan(tokens, true));
+    const reply = await throttled(() => this.runPlan(tokens, { isWrite: true }));
     if (this.transaction === undefined) this.commit();
     return reply;
   }
@@ -267,6 +310,7 @@ export class SqlSession {
     const { store, dialect } = this.server;
     if (this.memory.size + toLogText(statement).length > MAX_RESULT)
       fail("limit", `a transaction to ${MAX_RESULT / 2 ** 20} MiB of statements`);
+
     let recorder: RowRecorder | undefined;
     if (table && ROW_CHANGE.test(tag)) {
       const generatesIds = tag === "INSERT" && table.columns.some((column) => column.isAutoIncrement);
@@ -277,6 +321,7 @@ export class SqlSession {
       );
     }
     const result = store.writer.run(statement, 1, recorder);
+
     const { now, seed, checksForeignKeys } = statement;
     const event = recorder
       ? recorder.toEvent(statement)
@@ -288,7 +333,7 @@ export class SqlSession {
     return result;
   }
 
-  private runPlan(tokens: SqlTokens, isWrite: boolean): SqlReply {
+  private runPlan(tokens: SqlTokens, { isWrite }: { readonly isWrite: boolean }): SqlReply {
     const { store } = this.server;
     const context = this.contextOf(tokens);
     // Record the variables that the statement reads, so that a replica can translate it with the same values.
@@ -299,11 +344,13 @@ export class SqlSession {
     };
     const plan = translate({ ...context, constant }, this.user);
     tokens.end();
-    const { tag, statements, columns, notice, records, autoIncrement } = plan;
+
+    const { tag, statements, notice, autoIncrement } = plan;
     const checksForeignKeys = context.constant("@@foreign_key_checks") !== 0 && !/^(?:DROP|TRUNCATE)/.test(tag);
     const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys, autoIncrement };
     const connection = store.isLockedBy(this) ? store.writer : store.reader;
     const isLogged = isWrite && context.constant("@@log_bin") === 1 && context.constant("@@sql_log_bin") !== 0;
+
     if (isWrite) store.begin();
     try {
       const { results, changes, firstId } = isLogged
@@ -312,24 +359,7 @@ export class SqlSession {
       if (firstId) this.variables.set("last_insert_id()", firstId);
       this.hasWritten ||= isWrite;
       const hidesNotices = /^(?:warning|error)$/.test(String(this.setting("client_min_messages")));
-      return {
-        notice: hidesNotices ? undefined : notice,
-        tag,
-        records: tag === "INSERT" ? (records ?? changes) : undefined,
-        count: ROW_CHANGE.test(tag) ? changes : undefined,
-        // If an UPDATE has several results, the first is the number of matched rows.
-        matched: tag === "UPDATE" && results.length > 1 ? Number(results[0][0][0]) : undefined,
-        columns: columns?.map(({ name, type, isRequired }) => ({
-          name,
-          isNumber: isNumeric(type) || (type.kind === "boolean" && !context.isPostgres),
-          isRequired,
-        })),
-        rows:
-          columns &&
-          results
-            .at(-1)
-            ?.map((row) => row.map((value, i) => formatValue(value, columns[i].type, tokens.dialect.product))),
-      };
+      return { notice: hidesNotices ? undefined : notice, ...buildReply(context, plan, results, changes) };
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       throw explainViolation(

@@ -16,6 +16,7 @@ export interface SqlType {
   readonly size?: number;
   /** The number of digits after the decimal point. */
   readonly scale?: number;
+  /** The width of an integer or floating-point type. */
   readonly bits?: number;
   /** Marks decimals that are held as text. Columns from earlier releases hold them as floating-point numbers. */
   readonly isExact?: boolean;
@@ -59,11 +60,16 @@ export const TIMESTAMP: SqlType = { kind: "timestamp", name: "timestamp with tim
 export const UUID: SqlType = { kind: "text", name: "uuid" };
 export const UNKNOWN: SqlType = { kind: "unknown", name: "unknown" };
 
-/**
- * Each entry lists a type's spellings, kind, MySQL name, PostgreSQL name and bit width. If a name is empty, the
- * spelling from the statement is used in lower case.
- */
-const TYPES: readonly (readonly [string, SqlType["kind"], string, string, number?])[] = [
+/** `spellings` is a comma-separated list. If a name is empty, the spelling from the statement is used in lower case. */
+type SqlTypeDefinition = readonly [
+  spellings: string,
+  kind: SqlType["kind"],
+  mysqlName: string,
+  postgresName: string,
+  bits?: number,
+];
+
+const TYPES: readonly SqlTypeDefinition[] = [
   ["TINYINT", "integer", "", "smallint", 8],
   ["SMALLINT,INT2,SMALLSERIAL", "integer", "smallint", "smallint", 16],
   ["MEDIUMINT", "integer", "", "integer", 24],
@@ -81,28 +87,47 @@ const TYPES: readonly (readonly [string, SqlType["kind"], string, string, number
   ["TIME", "time", "", "time without time zone"],
 ];
 
+/**
+ * Applies the defaults of DECIMAL. Without a precision, it means DECIMAL(10, 0) in MySQL, and is unlimited in
+ * PostgreSQL.
+ */
+function resolveDecimal(type: SqlType, isPostgres: boolean): SqlType {
+  if (isPostgres && !type.size) return DECIMAL;
+  return { ...type, size: type.size ?? 10, scale: type.scale ?? 0, isExact: true };
+}
+
+/**
+ * Decides whether a float has 32 bits. In FLOAT(n), n is the precision in bits, and up to 24 bits fit. Otherwise the
+ * type's spelling decides.
+ */
+function resolveFloat(type: SqlType, spelling: string, isPostgres: boolean): SqlType {
+  const { kind, size, scale } = type;
+  const singlePrecisionSpelling = isPostgres ? "REAL" : "FLOAT";
+  const isSinglePrecision = size && scale === undefined ? size <= 24 : spelling === singlePrecisionSpelling;
+  if (!isSinglePrecision) return type;
+  return isPostgres ? { kind, name: "real", bits: 32 } : { ...type, bits: 32 };
+}
+
+/** Reads the type of a column or a cast, such as `VARCHAR(20)` or `INT UNSIGNED`. */
 export function readType(tokens: SqlTokens, isCast = false): SqlType {
   const { isPostgres } = tokens.dialect;
   const word = tokens.expect(...TYPES.flatMap(([spellings]) => spellings.split(",")));
   const [, kind, mysqlName, postgresName, bits] = TYPES.find(([spellings]) => spellings.split(",").includes(word))!;
   const name = (isPostgres ? postgresName : mysqlName) || word.toLowerCase();
   if (word === "ENUM") return { kind, name, values: tokens.parenthesized(() => tokens.list(() => tokens.string())) };
+
   const [size, scale] = tokens.key() === "(" ? tokens.parenthesized(() => tokens.list(() => tokens.integer())) : [];
   if (kind === "boolean" && !isPostgres) return { kind: "integer", name: "tinyint", size: 1, bits: 8 };
   const isNational = /^N(?:VAR)?CHAR$/.test(word) || undefined;
   const isUnsigned = !isPostgres && tokens.take("UNSIGNED");
   const type = { kind, name: isUnsigned ? `${name} unsigned` : name, size, scale, bits, isNational };
+
   if (word === "SERIAL" && !isPostgres) return { ...BIGINT, name: "bigint unsigned" };
-  if (kind === "decimal")
-    return size || !isPostgres ? { ...type, size: size ?? 10, scale: scale ?? 0, isExact: true } : DECIMAL;
+  if (kind === "decimal") return resolveDecimal(type, isPostgres);
+  if (kind === "float") return resolveFloat(type, word, isPostgres);
   // CHAR means CHAR(1), except in MySQL's casts.
   if (mysqlName === "char" && (isPostgres || !isCast)) return { ...type, size: size ?? 1 };
-  if (kind !== "float") return type;
-  // Decide whether this is a 32-bit float. In FLOAT(n), n is the precision in bits, and up to 24 bits fit. Otherwise
-  // the type's name decides.
-  const isSinglePrecision = size && scale === undefined ? size <= 24 : word === (isPostgres ? "REAL" : "FLOAT");
-  if (!isSinglePrecision) return type;
-  return isPostgres ? { kind, name: "real", bits: 32 } : { ...type, bits: 32 };
+  return type;
 }
 
 /** Serializes a type for the SQLite functions that convert and format values. */
@@ -125,6 +150,7 @@ export function familyOf(type: SqlType): string {
 
 export function formatType({ name, size, scale, values }: SqlType): string {
   const sizes = values?.map((value) => `'${value}'`) ?? [size, scale].filter((modifier) => modifier !== undefined);
+  // The sizes come before a suffix, as in `int(5) unsigned` or `timestamp(3) with time zone`.
   return sizes.length > 0 ? name.replace(/(?= unsigned| with|$)/, `(${sizes})`) : name;
 }
 
@@ -133,9 +159,11 @@ export function isLike(text: string, pattern: string): boolean {
   if (text.length * pattern.length > 1e7) fail("limit", "the length of a LIKE pattern for so long a text");
   // Split the pattern at each `%`, and convert each part to a regular expression.
   const parts = [""];
-  for (const [, wildcard, char] of pattern.matchAll(/([%_])|\\?([\s\S])/gu))
+  for (const [, wildcard, char] of pattern.matchAll(/([%_])|\\?([\s\S])/gu)) {
     if (wildcard === "%") parts.push("");
     else parts[parts.length - 1] += wildcard ? "." : `\\u{${char.codePointAt(0)?.toString(16)}}`;
+  }
+
   let offset = 0;
   // The first part is anchored at the start (sticky flag), and the last at the end. Matching each part as early as
   // possible needs no backtracking.

@@ -59,26 +59,44 @@ function toDecimal(text: string, { size, scale, isExact }: SqlType, reject: Valu
   return Math.abs(number) < 1e15 ? number : fail("limit", "decimal numbers to 15 digits");
 }
 
+function toEnumMember(text: string, values: readonly string[], reject: ValueRejection): string {
+  const member = values.find((candidate) => candidate.toLowerCase() === text.trimEnd().toLowerCase());
+  if (!member && text === "0") fail("notSimulated", "the ENUM position 0");
+  // An ENUM value can also be given by its 1-based position.
+  return member ?? values[Number(text) - 1] ?? reject("truncated");
+}
+
+/** Normalizes a UUID, which may be given in braces or without hyphens. */
+function toUuid(text: string, reject: ValueRejection): string {
+  const hex = text.replace(/^\{|-|\}$/g, "").toLowerCase();
+  return /^[\da-f]{32}$/.test(hex) ? hex.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : reject("badValue");
+}
+
 function toText(text: string, type: SqlType, isPostgres: boolean, reject: ValueRejection): string {
   const { name, size, values } = type;
-  if (values) {
-    const member = values.find((candidate) => candidate.toLowerCase() === text.trimEnd().toLowerCase());
-    if (!member && text === "0") fail("notSimulated", "the ENUM position 0");
-    // An ENUM value can also be given by its 1-based position.
-    return member ?? values[Number(text) - 1] ?? reject("truncated");
-  }
+  if (values) return toEnumMember(text, values, reject);
   if (name === "bytea") return parseBytes(text);
-  if (name === "uuid") {
-    const hex = text.replace(/^\{|-|\}$/g, "").toLowerCase();
-    return /^[\da-f]{32}$/.test(hex) ? hex.replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-") : reject("badValue");
-  }
+  if (name === "uuid") return toUuid(text, reject);
   if (name.startsWith("json") && !isJson(text)) reject("badValue", "json");
+
   if (!isPostgres && !size && Buffer.byteLength(text) > MYSQL_TEXT_BYTES[name]) reject("tooLong");
   const truncated = size !== undefined && text.length > size ? [...text].slice(0, size).join("") : text;
   // Excess spaces are cut off without an error.
   if (/[^ ]/.test(text.slice(truncated.length))) reject("tooLong", formatType(type));
   // CHAR values are stored without trailing spaces.
   return /^char(?:acter)?$/.test(name) ? truncated.replace(/(?<! ) +$/, "") : truncated;
+}
+
+/** Parses a boolean such as `true`, `yes`, `off` or an abbreviation into 1 or 0. */
+function toBoolean(text: string, reject: ValueRejection): number {
+  if (/^(?:t|tr|true?|y|yes?|on|1)$/i.test(text)) return 1;
+  return /^(?:f|fal?|false?|no?|off?|0)$/i.test(text) ? 0 : reject("badValue");
+}
+
+function checkNumberSyntax(text: string, { kind, name }: SqlType, isPostgres: boolean, reject: ValueRejection): void {
+  if (isPostgres && /^[+-]?(?:nan|inf|infinity)$/i.test(text)) fail("notSimulated", `the number ${text}`);
+  const syntax = isPostgres && kind === "integer" ? /^[+-]?\d+/ : LEADING_NUMBER;
+  if (syntax.exec(text)?.[0] !== text) reject("badValue", isPostgres || kind === "float" ? name : kind);
 }
 
 /** Converts a value for a column or a cast, or fails as a server in strict mode does. */
@@ -88,20 +106,15 @@ export function convert(value: SqlScalar, type: SqlType, product: SqlProduct, co
   const isPostgres = product === "PostgreSQL";
   const text = kind === "text" ? String(value) : String(value).trim();
   const reject: ValueRejection = (error, typeName = name) => fail(error, typeName, text, column, row);
+
   if (isTemporal(type)) {
     const error = isPostgres && !/\d/.test(text) ? "badValue" : "badDate";
     return parseMoment(text, type, product) ?? reject(error, name.replace(" without time zone", ""));
   }
-  if (kind === "boolean") {
-    if (/^(?:t|tr|true?|y|yes?|on|1)$/i.test(text)) return 1;
-    return /^(?:f|fal?|false?|no?|off?|0)$/i.test(text) ? 0 : reject("badValue");
-  }
+  if (kind === "boolean") return toBoolean(text, reject);
   if (!isNumeric(type)) return toText(text, type, isPostgres, reject);
-  if (typeof value === "string") {
-    if (isPostgres && /^[+-]?(?:nan|inf|infinity)$/i.test(text)) fail("notSimulated", `the number ${text}`);
-    const syntax = isPostgres && kind === "integer" ? /^[+-]?\d+/ : LEADING_NUMBER;
-    if (syntax.exec(text)?.[0] !== text) reject("badValue", isPostgres || kind === "float" ? name : kind);
-  }
+
+  if (typeof value === "string") checkNumberSyntax(text, type, isPostgres, reject);
   if (isUnsigned(type) && Number(text) < 0) reject("outOfRange");
   if (kind === "float") return toFloat(Number(value), type, reject);
   return kind === "integer"
@@ -162,19 +175,23 @@ function formatFloat(value: number, { bits, scale }: SqlType, isPostgres: boolea
   return formatDecimal(parseDecimal(shown));
 }
 
+function formatDecimalValue(value: NonNullable<SqlScalar>, { isExact, isUnpadded, scale }: SqlType): string {
+  const decimal = parseDecimal(isExact ? value : Number(Number(value).toPrecision(15)));
+  return formatDecimal(rescale(decimal, isUnpadded ? decimal.scale : (scale ?? decimal.scale)));
+}
+
 /** Formats a value as the server sends it to clients. */
 export function formatValue(value: SqlScalar, type: SqlType, product: SqlProduct): string | null {
   const isPostgres = product === "PostgreSQL";
   if (value === null) return null;
-  const { kind, name, size, scale } = type;
+  const { kind, name, size } = type;
   if (kind === "boolean" && isPostgres) return value ? "t" : "f";
   if (Object.is(value, -0) && product !== "MariaDB") return `-${formatFloat(0, type, isPostgres)}`;
   if (kind === "float") return formatFloat(Number(value), type, isPostgres);
-  if (kind === "decimal") {
-    const decimal = parseDecimal(type.isExact ? value : Number(Number(value).toPrecision(15)));
-    return formatDecimal(rescale(decimal, type.isUnpadded ? decimal.scale : (scale ?? decimal.scale)));
-  }
+  if (kind === "decimal") return formatDecimalValue(value, type);
+
   const text = String(value);
+  // PostgreSQL pads a CHAR(n) value with spaces.
   if (name === "character") return text + " ".repeat(Math.max(0, Math.min(size ?? 0, 1000) - [...text].length));
   if (isTemporal(type) && size && !isPostgres) {
     const [whole, fraction = ""] = text.split(".");

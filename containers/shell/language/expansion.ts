@@ -11,6 +11,16 @@ import type { Parameter, ShellWord, WordPart } from "./tree.js";
 
 const DEFAULT_SEPARATORS = " \t\n";
 
+/**
+ * Returns the paths that match a glob. Without a match, the glob stays as it is, unless a shell option says otherwise.
+ */
+function expandGlobField(shell: Shell, text: string): readonly string[] {
+  const paths = expandGlob(shell, text);
+  if (paths.length > 0) return paths;
+  if (shell.extras.has("failglob")) throw new ShellError(`no match: ${unquoted(text)}`);
+  return shell.extras.has("nullglob") ? [] : [unquoted(text)];
+}
+
 /** Fully expands words, including field splitting and globbing. */
 export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<string[]> {
   const result: string[] = [];
@@ -20,17 +30,14 @@ export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<s
       continue;
     }
     const fields = new FieldSplitter(shell.get("IFS") ?? DEFAULT_SEPARATORS);
-    yield* expandParts(shell, expandTilde(shell, word.parts, false), fields, false);
+    yield* expandParts(shell, expandTilde(shell, word.parts), fields);
     fields.endField();
     for (const text of fields.fields) {
       if (!isGlob(shell, text)) {
         result.push(unquoted(text));
         continue;
       }
-      const paths = expandGlob(shell, text);
-      if (paths.length === 0 && shell.extras.has("failglob")) throw new ShellError(`no match: ${unquoted(text)}`);
-      if (paths.length > 0) for (const path of paths) result.push(path);
-      else if (!shell.extras.has("nullglob")) result.push(unquoted(text));
+      for (const path of expandGlobField(shell, text)) result.push(path);
     }
   }
   return result;
@@ -40,14 +47,14 @@ export function* expandWords(shell: Shell, words: readonly ShellWord[]): Steps<s
 export function* expandToString(shell: Shell, word: ShellWord, isAssignment = false): Steps<string> {
   if (word.plain !== undefined) return word.plain;
   const text = new FieldJoiner();
-  yield* expandParts(shell, expandTilde(shell, word.parts, isAssignment), text, false);
+  yield* expandParts(shell, expandTilde(shell, word.parts, isAssignment), text);
   return text.result;
 }
 
 /** Expands a word for use in a glob pattern. */
 export function* expandToPattern(shell: Shell, word: ShellWord): Steps<string> {
   const text = new FieldJoiner(true);
-  yield* expandParts(shell, expandTilde(shell, word.parts, false), text, false);
+  yield* expandParts(shell, expandTilde(shell, word.parts), text);
   return text.result;
 }
 
@@ -85,6 +92,12 @@ export function resolveSubscript(shell: Shell, name: string, index: string): str
   return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
 
+/** Adds the result of an expansion. Unless it is quoted, it is split into fields. */
+function addExpanded(collector: FieldCollector, text: string, isQuoted: boolean): void {
+  if (isQuoted) collector.add(text, true);
+  else collector.split(text);
+}
+
 /**
  * Expands a word's parts into `collector`. `isInsideParameter` is set for the word in `${x:-word}`, whose unquoted
  * literal text is also split into fields.
@@ -93,73 +106,80 @@ function* expandParts(
   shell: Shell,
   parts: readonly WordPart[],
   collector: FieldCollector,
-  isQuoted: boolean,
+  isQuoted = false,
   isInsideParameter = false,
 ): Steps<void> {
   for (const part of parts) {
-    if (part.kind === "text") {
-      if (isInsideParameter && !part.isQuoted && !isQuoted) collector.split(part.text);
-      else collector.add(part.text, isQuoted || part.isQuoted);
-    } else if (part.kind === "quotes") {
-      if (part.parts.length === 0) collector.add("", true);
-      else yield* expandParts(shell, part.parts, collector, true);
-    } else if (part.kind === "parameter") {
-      const value = isPlain(part) ? shell.get(part.name) : undefined;
-      if (value === undefined) yield* addParameter(shell, part, collector, isQuoted);
-      else if (isQuoted) collector.add(value, true);
-      else collector.split(value);
-    } else {
-      let text: string;
-      if (part.kind === "output") text = yield* wait(shell.substituteCommand(part.body));
-      else if (part.kind === "number") text = String(yield* expandToNumber(shell, part.expression));
-      else text = shell.substituteProcess(part);
-      if (isQuoted) collector.add(text, true);
-      else collector.split(text);
+    switch (part.kind) {
+      case "text":
+        if (isInsideParameter) addExpanded(collector, part.text, isQuoted || part.isQuoted);
+        else collector.add(part.text, isQuoted || part.isQuoted);
+        break;
+      case "quotes":
+        if (part.parts.length === 0) collector.add("", true);
+        else yield* expandParts(shell, part.parts, collector, true);
+        break;
+      case "parameter": {
+        const value = plainValueOf(shell, part);
+        if (value === undefined) yield* addParameter(shell, part, collector, isQuoted);
+        else addExpanded(collector, value, isQuoted);
+        break;
+      }
+      case "output":
+        addExpanded(collector, yield* wait(shell.substituteCommand(part.body)), isQuoted);
+        break;
+      case "number":
+        addExpanded(collector, String(yield* expandToNumber(shell, part.expression)), isQuoted);
+        break;
+      default:
+        addExpanded(collector, shell.substituteProcess(part), isQuoted);
     }
   }
 }
 
-/** Whether the parameter is a plain `$x`, the most common case. */
-const isPlain = ({ operator, index, name }: Parameter): boolean =>
-  operator === undefined && index === undefined && name !== "@" && name !== "*";
+/** The fast path for a plain `$x`, the most common case. Returns undefined for other parameters, or if `x` is unset. */
+function plainValueOf(shell: Shell, { operator, index, name }: Parameter): string | undefined {
+  const isPlain = operator === undefined && index === undefined && name !== "@" && name !== "*";
+  return isPlain ? shell.get(name) : undefined;
+}
 
 function* addParameter(shell: Shell, parameter: Parameter, collector: FieldCollector, isQuoted: boolean): Steps<void> {
   const expansion = yield* parameterValue(shell, parameter);
-  // `"${x:-}"` yields a field even if it is empty
-  if ("word" in expansion && isQuoted) collector.add("", true);
-  if ("word" in expansion) return yield* expandParts(shell, expansion.word.parts, collector, isQuoted, true);
-  const { value = "" } = expansion;
-  if (typeof value === "string") {
-    if (isQuoted) collector.add(value, true);
-    else collector.split(value);
-    return;
+  if ("word" in expansion) {
+    // `"${x:-}"` yields a field even if it is empty.
+    if (isQuoted) collector.add("", true);
+    return yield* expandParts(shell, expansion.word.parts, collector, isQuoted, true);
   }
+
+  const { value = "" } = expansion;
+  if (typeof value === "string") return addExpanded(collector, value, isQuoted);
   // `"$*"` is one field, joined with the first character of IFS.
   if (isQuoted && isStar(parameter)) return collector.add(value.join((shell.get("IFS") ?? " ").slice(0, 1)), true);
   for (const [i, element] of value.entries()) {
     if (i > 0) collector.endField();
-    if (isQuoted) collector.add(element, true);
-    else collector.split(element);
+    addExpanded(collector, element, isQuoted);
   }
 }
 
 /** Replaces `~` and `~/x` at the beginning of a word, and in assignments also after colons. */
-function expandTilde(shell: Shell, parts: readonly WordPart[], isAssignment: boolean): readonly WordPart[] {
+function expandTilde(shell: Shell, parts: readonly WordPart[], isAssignment = false): readonly WordPart[] {
   const [first, ...rest] = parts;
   if (first?.kind !== "text" || first.isQuoted || !first.text.includes("~")) return parts;
   const pattern = isAssignment ? /(^|:)~([^/:]*)(?=[/:]|$)/g : /(^)~([^/]*)(?=\/|$)/g;
   const result: WordPart[] = [];
   let from = 0;
   for (const match of first.text.matchAll(pattern)) {
+    const [matchedText, colon, user] = match;
+    const end = match.index + matchedText.length;
     // Do not expand if the user name continues in the next part, as in `~$user`.
-    const isCompletePrefix = match.index + match[0].length < first.text.length || rest.length === 0;
-    const home = isCompletePrefix ? lookUpHome(shell, match[2]) : undefined;
+    const isCompletePrefix = end < first.text.length || rest.length === 0;
+    const home = isCompletePrefix ? lookUpHome(shell, user) : undefined;
     if (home === undefined) continue;
     result.push(
-      { kind: "text", text: first.text.slice(from, match.index) + match[1], isQuoted: false },
+      { kind: "text", text: first.text.slice(from, match.index) + colon, isQuoted: false },
       { kind: "text", text: home, isQuoted: true },
     );
-    from = match.index + match[0].length;
+    from = end;
   }
   return [...result, { kind: "text", text: first.text.slice(from), isQuoted: false }, ...rest];
 }

@@ -21,6 +21,7 @@ const hasGroup = (text: string): boolean => /(?:^|[^\\])[?*+@!]\(/.test(text);
 
 interface PatternChoices {
   readonly choices: readonly (readonly PatternNode[])[];
+  /** The offset of the group's closing parenthesis, or else the length of the pattern. */
   readonly end: number;
 }
 
@@ -31,7 +32,8 @@ interface PatternChoices {
 function parseAlternatives(text: string, from: number, isInGroup: boolean): PatternChoices | undefined {
   const choices: PatternNode[][] = [[]];
   let index = from;
-  while (index < text.length && !(isInGroup && text[index] === ")")) {
+  while (index < text.length) {
+    if (isInGroup && text[index] === ")") return { choices, end: index };
     const currentChoice = choices[choices.length - 1];
     if (/[?*+@!]/.test(text[index]) && text[index + 1] === "(") {
       const group = parseAlternatives(text, index + 2, true);
@@ -50,7 +52,7 @@ function parseAlternatives(text: string, from: number, isInGroup: boolean): Patt
       index = end;
     }
   }
-  return isInGroup && index >= text.length ? undefined : { choices, end: index };
+  return isInGroup ? undefined : { choices, end: index };
 }
 
 /**
@@ -74,20 +76,24 @@ class GroupSearch {
     this.steps += from.size;
     if (this.steps > MAX_STEPS) throw new ShellError("pattern takes too long");
     if (node.kind === "star") return this.positionsFrom(Math.min(...from));
-    if (node.kind === "character") {
-      const positions = new Set<number>();
-      for (const index of from) {
-        const code = this.text.codePointAt(index);
-        const char = code === undefined ? undefined : String.fromCodePoint(code);
-        const { unit } = node;
-        // `unit` is a string for a literal character, and a predicate for a bracket expression. It is absent for `?`,
-        // which matches any character.
-        if (char !== undefined && (typeof unit === "string" ? unit === char : !unit || unit(char)))
-          positions.add(index + char.length);
-      }
-      return positions;
-    }
+    if (node.kind === "character") return this.matchCharacter(node.unit, from);
     return this.matchGroup(node.operator, node.choices, from);
+  }
+
+  /**
+   * `unit` is a string for a literal character, and a predicate for a bracket expression. It is absent for `?`, which
+   * matches any character.
+   */
+  private matchCharacter(unit: PatternCharacter, from: MatchPositions): MatchPositions {
+    const positions = new Set<number>();
+    for (const index of from) {
+      const code = this.text.codePointAt(index);
+      if (code === undefined) continue;
+      const char = String.fromCodePoint(code);
+      const isMatch = typeof unit === "string" ? unit === char : !unit || unit(char);
+      if (isMatch) positions.add(index + char.length);
+    }
+    return positions;
   }
 
   private matchGroup(

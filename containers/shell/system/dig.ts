@@ -17,6 +17,7 @@ import { query, resolverConfig, searchCandidates } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
 const NO_REPLY_EXIT_CODE = 9;
+const RCODE_NOERROR = 0;
 const RCODE_SERVFAIL = 2;
 
 const toFqdn = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
@@ -63,55 +64,57 @@ async function queryWithSearch(
   return first && { ...first, name };
 }
 
+type DigQuery = readonly [name: string, type: RecordType];
+
 interface DigOptions {
-  readonly names: readonly (readonly [string, RecordType])[];
-  readonly server: string | undefined;
-  readonly flags: ReadonlySet<string>;
-  readonly ignored: readonly string[];
+  readonly queries: DigQuery[];
+  server?: string;
+  /** The record type that the arguments name, if any. */
+  type?: RecordType;
+  /** The accepted `+` options, without the plus sign. */
+  readonly flags: Set<string>;
+  /** The `+` options that are not simulated. */
+  readonly ignored: string[];
 }
 
 /** Matches the `+` options that are either implemented or irrelevant to the answer. Others cause a warning. */
 const DIG_FLAGS =
   /^\+(?:short|search|noall|answer|(?:no)?(?:tcp|vc|cmd|recurse|edns|cookie)|nosearch|(?:time|timeout|tries|retry)=\d+)$/;
 
+/** Applies an option such as `-t`, taking its value from `remaining`. Throws UsageError for an unsupported option. */
+function applyDashOption(options: DigOptions, word: string, remaining: string[]): void {
+  if (word === "-x") options.queries.push([reverseName(remaining.shift() ?? "") ?? "", "PTR"]);
+  else if (word === "-t") options.type = remaining.shift()?.toUpperCase() as RecordType;
+  // Skip the timeout, and a port that is the default anyway.
+  else if (word === "-W" || (word === "-p" && remaining[0] === "53")) remaining.shift();
+  else if (word !== "-4") throw new UsageError(unsimulatedOrUnknown(`option ${word}`));
+}
+
 function parseDigArguments(args: readonly string[]): DigOptions {
-  const names: (readonly [string, RecordType])[] = [];
-  const flags = new Set<string>();
-  const ignored: string[] = [];
-  let server: string | undefined;
-  let type: RecordType | undefined;
-  for (let i = 1; i < args.length; i++) {
-    const word = args[i];
-    if (word.startsWith("@")) server = word.slice(1);
-    else if (DIG_FLAGS.test(word)) flags.add(word.slice(1));
-    else if (word === "-x") names.push([reverseName(args[++i] ?? "") ?? "", "PTR"]);
-    else if (word === "-t") type = args[++i]?.toUpperCase() as RecordType;
-    // Skip the timeout, and a port that is the default anyway.
-    else if (word === "-W" || (word === "-p" && args[i + 1] === "53")) i++;
-    else if (word.startsWith("+")) ignored.push(word);
-    else if (word.startsWith("-") && word !== "-4") throw new UsageError(unsimulatedOrUnknown(`option ${word}`));
-    else if (isRecordType(word)) type = word.toUpperCase() as RecordType;
-    else if (!word.startsWith("-") && word.toUpperCase() !== "IN") names.push([word, "A"]);
+  const options: DigOptions = { queries: [], flags: new Set(), ignored: [] };
+  const remaining = args.slice(1);
+  for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
+    if (word.startsWith("@")) options.server = word.slice(1);
+    else if (DIG_FLAGS.test(word)) options.flags.add(word.slice(1));
+    else if (word.startsWith("+")) options.ignored.push(word);
+    else if (word.startsWith("-")) applyDashOption(options, word, remaining);
+    else if (isRecordType(word)) options.type = word.toUpperCase() as RecordType;
+    else if (word.toUpperCase() !== "IN") options.queries.push([word, "A"]);
   }
-  const queries = names.length > 0 ? names : ([[".", "NS"]] as const);
-  return {
-    names: queries.map(([name, defaultType]) => [name, defaultType === "PTR" ? defaultType : (type ?? defaultType)]),
-    server,
-    flags,
-    ignored,
-  };
+  if (options.queries.length === 0) options.queries.push([".", "NS"]);
+
+  // An explicit type applies to every query except a reverse lookup.
+  const queries = options.queries.map(
+    ([name, defaultType]): DigQuery => [name, defaultType === "PTR" ? defaultType : (options.type ?? defaultType)],
+  );
+  return { ...options, queries };
 }
 
 function formatSection(title: string, records: readonly DnsRecord[]): string {
   return records.length === 0 ? "" : `;; ${title} SECTION:\n${records.map(formatRecord).join("")}\n`;
 }
 
-function formatDigOutput(
-  process: Process,
-  [name, type]: readonly [string, RecordType],
-  answer: LookupAnswer,
-  server: string,
-): string {
+function formatDigOutput(process: Process, [name, type]: DigQuery, answer: LookupAnswer, server: string): string {
   const counts = `QUERY: 1, ANSWER: ${answer.answers.length}, AUTHORITY: ${answer.authorities.length}, ADDITIONAL: ${answer.additional.length}`;
   return [
     `\n; <<>> DiG 9.18 <<>> ${process.args.slice(1).join(" ")}\n;; global options: +cmd\n;; Got answer:\n`,
@@ -125,10 +128,10 @@ function formatDigOutput(
 }
 
 export const dig: Program = async (process) => {
-  const { names, server, flags, ignored } = parseDigArguments(process.args);
+  const { queries, server, flags, ignored } = parseDigArguments(process.args);
   await warnOfIgnored(process, ignored);
   const address = await serverFor(process, server);
-  for (const [name, type] of names) {
+  for (const [name, type] of queries) {
     const found = flags.has("search") ? await queryWithSearch(process, name, type, address) : undefined;
     const answer = found?.answer ?? (address === undefined ? undefined : await query(process, name, type, address));
     if (!answer || address === undefined) {
@@ -155,17 +158,24 @@ const HOST_FORMATS: Readonly<Record<string, (data: string) => string>> = {
   MX: (data) => `mail is handled by ${data}`,
 };
 
+function formatHostRecord(record: DnsRecord): string {
+  const data = formatRecordData(record);
+  const description = HOST_FORMATS[record.type]?.(data) ?? `has ${record.type} record ${data}`;
+  return `${record.name} ${description}\n`;
+}
+
 export const host: Program = async (process) => {
-  const { names } = parseDigArguments(process.args);
+  const { queries } = parseDigArguments(process.args);
   // In `host NAME SERVER`, the operands after the first are servers, but the parser treats them as names.
-  const [[name, type], ...servers] = names;
+  const [[name, type], ...servers] = queries;
   await warnOfIgnored(
     process,
     servers.map(([server]) => `the server ${server}`),
   );
+
   const ptrName = reverseName(name);
-  const hasExplicitType = process.args.includes("-t");
-  const types: readonly RecordType[] = ptrName ? ["PTR"] : hasExplicitType ? [type] : ["A", "AAAA"];
+  const forwardTypes: readonly RecordType[] = process.args.includes("-t") ? [type] : ["A", "AAAA"];
+  const types: readonly RecordType[] = ptrName ? ["PTR"] : forwardTypes;
   let text = "";
   let lastAnswer: LookupAnswer | undefined;
   for (const recordType of types) {
@@ -175,20 +185,23 @@ export const host: Program = async (process) => {
       return 1;
     }
     lastAnswer = found.answer;
-    text += found.answer.answers
-      .map(
-        (record) =>
-          `${record.name} ${HOST_FORMATS[record.type]?.(formatRecordData(record)) ?? `has ${record.type} record ${formatRecordData(record)}`}\n`,
-      )
-      .join("");
+    text += found.answer.answers.map(formatHostRecord).join("");
   }
+
   const failure =
-    lastAnswer?.rcode === 0
+    lastAnswer?.rcode === RCODE_NOERROR
       ? `${name} has no ${types[0]} record\n`
       : `Host ${name} not found: ${lastAnswer?.rcode}(${rcodeName(lastAnswer?.rcode ?? RCODE_SERVFAIL)})\n`;
   await process.stdout.write(text || failure);
   return text ? 0 : 1;
 };
+
+/** Formats the result of `nslookup`: the text of the records, or else the reason why there are none. */
+function formatNslookupResult(name: string, records: string, { isAuthoritative, rcode }: LookupAnswer): string {
+  if (records !== "") return isAuthoritative ? records : `Non-authoritative answer:\n${records}`;
+  if (rcode === RCODE_NOERROR) return `*** Can't find ${name}: No answer\n`;
+  return `** server can't find ${name}: ${rcodeName(rcode)}\n`;
+}
 
 /** BIND's `nslookup`, as found in Debian and in DNS debugging images. It uses the search list of /etc/resolv.conf. */
 export async function bindNslookup(process: Process): Promise<number> {
@@ -209,15 +222,12 @@ export async function bindNslookup(process: Process): Promise<number> {
     await process.stdout.write(`nslookup: '${name}' is not a legal IDNA2008 name\n`);
     return 1;
   }
+
   if (!lastAnswer) {
     await process.stdout.write(NO_ANSWER);
     return 1;
   }
-  const authority = lastAnswer.isAuthoritative || text === "" ? "" : "Non-authoritative answer:\n";
-  const failure =
-    lastAnswer.rcode === 0
-      ? `*** Can't find ${name}: No answer\n`
-      : `** server can't find ${name}: ${rcodeName(lastAnswer.rcode)}\n`;
-  await process.stdout.write(`Server:\t\t${address}\nAddress:\t${address}#53\n\n${authority}${text || failure}\n`);
+  const result = formatNslookupResult(name, text, lastAnswer);
+  await process.stdout.write(`Server:\t\t${address}\nAddress:\t${address}#53\n\n${result}\n`);
   return text ? 0 : 1;
 }

@@ -3,7 +3,7 @@ import { type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/locks.
 import { open } from "../../kernel/open.js";
 import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
-import { CommandError, readOptions, UsageError } from "../options.js";
+import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { parseDuration } from "./sleep.js";
 
@@ -11,11 +11,38 @@ import { parseDuration } from "./sleep.js";
 function openInheritable(process: Process, path: string): OpenedFile | undefined {
   let fd = 3;
   while (process.descriptors.has(fd)) fd++;
-  const isFolder = process.files.kind(path) === "directory";
-  if (isFolder) throw new CommandError(notSimulatedMessage("locking a directory"));
-  const stream = open(process, path, { read: true, create: process.files.kind(path) === undefined });
-  process.assign(fd, stream);
+  try {
+    const isFolder = process.files.kind(path) === "directory";
+    if (isFolder) throw new CommandError(notSimulatedMessage("locking a directory"));
+    const stream = open(process, path, { read: true, create: process.files.kind(path) === undefined });
+    process.assign(fd, stream);
+    return stream.file;
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    throw new CommandError(`can't open '${path}': ${error.message}`);
+  }
+}
+
+/** Returns the file that is open on the descriptor with the number `target`. Throws CommandError. */
+function fileOfDescriptor(process: Process, target: string): OpenedFile | undefined {
+  if (!/^\d+$/.test(target)) throw new CommandError(`invalid number '${target}'`);
+  const stream = process.descriptors.get(Number(target));
+  if (!stream) throw new CommandError(`${target}: Bad file descriptor`);
   return stream.file;
+}
+
+function lockTimeoutMs(options: CommandOptions): number {
+  if (options.has("n")) return 0;
+  const seconds = options.value("w");
+  return seconds === undefined ? Number.POSITIVE_INFINITY : parseDuration(seconds);
+}
+
+/** Returns the command to run under the lock. `-c SCRIPT` becomes a call of the user's shell. */
+function parseCommand(process: Process, words: readonly string[]): readonly string[] {
+  if (words[0] !== "-c" && words[0] !== "--command") return words;
+  if (words.length < 2) throw new CommandError("option requires an argument -- 'c'");
+  if (words.length > 2) throw new CommandError("-c takes only one argument");
+  return [process.env.get("SHELL") || "/bin/sh", "-c", words[1]];
 }
 
 /** Waits up to `timeoutMs` for the lock. Returns false on timeout. */
@@ -42,35 +69,18 @@ export const flock: Program = async (process) => {
   const options = readOptions(process.args, `+ s,shared x,exclusive n,nonblock u,unlock e${gnuOptionSpec}`);
   const [target, ...commandWords] = options.rest;
   if (target === undefined) throw new UsageError("missing operand");
-  const isShellCommand = commandWords[0] === "-c" || commandWords[0] === "--command";
-  if (isShellCommand && commandWords.length !== 2)
-    throw new CommandError(
-      commandWords.length < 2 ? "option requires an argument -- 'c'" : "-c takes only one argument",
-    );
+  const args = parseCommand(process, commandWords);
+
   // `flock FILE COMMAND` locks a path, and `flock FD` locks a descriptor that is already open.
-  let file: OpenedFile | undefined;
-  if (commandWords.length > 0)
-    try {
-      file = openInheritable(process, target);
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      throw new CommandError(`can't open '${target}': ${error.message}`);
-    }
-  else {
-    if (!/^\d+$/.test(target)) throw new CommandError(`invalid number '${target}'`);
-    const stream = process.descriptors.get(Number(target));
-    if (!stream) throw new CommandError(`${target}: Bad file descriptor`);
-    file = stream.file;
-  }
+  const file = args.length > 0 ? openInheritable(process, target) : fileOfDescriptor(process, target);
   // `file` is undefined if the descriptor is not a file, such as a pipe. Locking it then always succeeds.
   if (file && options.has("u")) unlock(file);
   else if (file) {
-    const seconds = options.value("w");
-    const timeoutMs = options.has("n") ? 0 : seconds === undefined ? Number.POSITIVE_INFINITY : parseDuration(seconds);
-    if (!(await lock(process, file, options.has("s"), timeoutMs))) return Number(options.value("E") ?? 1);
+    const isLocked = await lock(process, file, options.has("s"), lockTimeoutMs(options));
+    if (!isLocked) return Number(options.value("E") ?? 1);
   }
-  if (commandWords.length === 0) return 0;
-  const args = isShellCommand ? [process.env.get("SHELL") || "/bin/sh", "-c", commandWords[1]] : commandWords;
+
+  if (args.length === 0) return 0;
   try {
     return await process.until(process.run({ args }).exited);
   } catch (error) {

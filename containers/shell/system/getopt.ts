@@ -14,67 +14,97 @@ const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 interface GetoptResult {
   readonly options: readonly string[];
+  /** The operands. */
   readonly rest: readonly string[];
   readonly errors: readonly string[];
 }
 
 /** Separates options from operands. `quote` quotes each word so that a shell can parse it again. */
-function parseArguments(
-  words: readonly string[],
-  shortOptionSpec: string,
-  longOptions: OptionNames,
-  quote: (text: string) => string,
-): GetoptResult {
-  // A leading `+` stops parsing at the first operand. A leading `-` leaves operands in place among the options.
-  const [, mode, names] = /^([-+]?)(.*)$/s.exec(shortOptionSpec) ?? [];
-  const shortOptions = parseOptionSpec(names);
-  const remaining = [...words];
-  const options: string[] = [];
-  const rest: string[] = [];
-  const errors: string[] = [];
+class GetoptParser {
+  /**
+   * The prefix of the short options. `+` stops parsing at the first operand, and `-` leaves operands among the options.
+   */
+  private readonly mode: string | undefined;
+  private readonly shortOptions: OptionNames;
+  private readonly remaining: string[];
+  private readonly options: string[] = [];
+  private readonly errors: string[] = [];
 
-  const addLong = (word: string): void => {
+  constructor(
+    words: readonly string[],
+    shortOptionSpec: string,
+    private readonly longOptions: OptionNames,
+    private readonly quote: (text: string) => string,
+  ) {
+    const [, mode, names] = /^([-+]?)(.*)$/s.exec(shortOptionSpec) ?? [];
+    this.mode = mode;
+    this.shortOptions = parseOptionSpec(names);
+    this.remaining = [...words];
+  }
+
+  parse(): GetoptResult {
+    const { mode, remaining, options, errors, quote } = this;
+    const rest: string[] = [];
+    for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
+      if (word === "--") rest.push(...remaining.splice(0));
+      else if (word.startsWith("--")) this.addLong(word);
+      else if (word.startsWith("-") && word !== "-") this.addShort(word);
+      else if (mode === "-") options.push(quote(word));
+      else rest.push(word, ...(mode === "+" ? remaining.splice(0) : []));
+    }
+    return { options, rest: rest.map(quote), errors };
+  }
+
+  /** Adds an option such as `--file=x`. Its name may be abbreviated. */
+  private addLong(word: string): void {
+    const { longOptions, options, errors } = this;
     const [typedName = "", value] = word.slice(2).split(/=(.*)/s, 2);
     const matches = longOptions.has(typedName)
       ? [typedName]
       : [...longOptions.keys()].filter((name) => name.startsWith(typedName));
+    if (matches.length === 0) {
+      errors.push(`unrecognized option '--${typedName}'`);
+      return;
+    }
+    if (matches.length > 1) {
+      const possibilities = matches.map((candidate) => ` '--${candidate}'`).join("");
+      errors.push(`option '${word}' is ambiguous; possibilities:${possibilities}`);
+      return;
+    }
+
     const [name] = matches;
-    if (matches.length > 1)
-      errors.push(
-        `option '${word}' is ambiguous; possibilities:${matches.map((candidate) => ` '--${candidate}'`).join("")}`,
-      );
-    else if (name === undefined) errors.push(`unrecognized option '--${typedName}'`);
-    else if (longOptions.get(name)?.takes === "") {
+    const takes = longOptions.get(name)?.takes;
+    if (takes === "") {
       if (value === undefined) options.push(`--${name}`);
       else errors.push(`option '--${name}' doesn't allow an argument`);
-    } else {
-      const argument = value ?? (longOptions.get(name)?.takes === "::" ? "" : remaining.shift());
-      if (argument === undefined) errors.push(`option '--${name}' requires an argument`);
-      else options.push(`--${name}`, quote(argument));
+      return;
     }
-  };
-  const addShort = (word: string): void => {
+    const argument = value ?? this.takeSeparateArgument(takes);
+    if (argument === undefined) errors.push(`option '--${name}' requires an argument`);
+    else options.push(`--${name}`, this.quote(argument));
+  }
+
+  /** Adds bundled options such as `-abc`. An option with an argument takes the rest of the word. */
+  private addShort(word: string): void {
+    const { options, errors } = this;
     for (let i = 1; i < word.length; i++) {
-      const takes = shortOptions.get(word[i])?.takes;
-      if (takes === undefined) errors.push(`invalid option -- '${word[i]}'`);
-      else if (takes === "") options.push(`-${word[i]}`);
+      const letter = word[i];
+      const takes = this.shortOptions.get(letter)?.takes;
+      if (takes === undefined) errors.push(`invalid option -- '${letter}'`);
+      else if (takes === "") options.push(`-${letter}`);
       else {
-        const argument = word.slice(i + 1) || (takes === "::" ? "" : remaining.shift());
-        if (argument === undefined) errors.push(`option requires an argument -- '${word[i]}'`);
-        else options.push(`-${word[i]}`, quote(argument));
+        const argument = word.slice(i + 1) || this.takeSeparateArgument(takes);
+        if (argument === undefined) errors.push(`option requires an argument -- '${letter}'`);
+        else options.push(`-${letter}`, this.quote(argument));
         return;
       }
     }
-  };
-
-  for (let word = remaining.shift(); word !== undefined; word = remaining.shift()) {
-    if (word === "--") rest.push(...remaining.splice(0));
-    else if (word.startsWith("--")) addLong(word);
-    else if (word.startsWith("-") && word !== "-") addShort(word);
-    else if (mode === "-") options.push(quote(word));
-    else rest.push(word, ...(mode === "+" ? remaining.splice(0) : []));
   }
-  return { options, rest: rest.map(quote), errors };
+
+  /** Takes the next word as a required argument. An optional argument is empty unless it is attached to its option. */
+  private takeSeparateArgument(takes: string | undefined): string | undefined {
+    return takes === "::" ? "" : this.remaining.shift();
+  }
 }
 
 export const getopt: Program = async (process) => {
@@ -87,18 +117,18 @@ export const getopt: Program = async (process) => {
   );
   // Exit code 4 tells scripts that this is the enhanced getopt.
   if (getoptOptions.has("T")) return 4;
+
   const words = isTraditional ? process.args.slice(1) : [...getoptOptions.rest];
   const shortOptionSpec = getoptOptions.value("o") ?? words.shift();
   if (shortOptionSpec === undefined) throw new UsageError("missing optstring argument");
   const isUnquoted = isTraditional || getoptOptions.has("u");
-  const { options, rest, errors } = parseArguments(
-    words,
-    shortOptionSpec,
-    longNames(getoptOptions.values("l")),
-    isUnquoted ? (text) => text : quoted,
-  );
-  if (!getoptOptions.has("q"))
+  const quote = isUnquoted ? (text: string): string => text : quoted;
+  const parser = new GetoptParser(words, shortOptionSpec, longNames(getoptOptions.values("l")), quote);
+  const { options, rest, errors } = parser.parse();
+
+  if (!getoptOptions.has("q")) {
     for (const message of errors) await process.stderr.write(`${getoptOptions.value("n") ?? "getopt"}: ${message}\n`);
+  }
   if (!getoptOptions.has("Q")) await process.stdout.write(` ${[...options, "--", ...rest].join(" ")}\n`);
   return errors.length > 0 ? 1 : 0;
 };

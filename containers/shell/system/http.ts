@@ -95,51 +95,68 @@ async function* readChunkedBody(input: ProgramInput): AsyncGenerator<Uint8Array,
   await readHeaders(input);
 }
 
+function encodeRequest({ method, url, headers, body, version = "1.1" }: HttpRequest): Buffer {
+  const lines = [`${method} ${url.pathname}${url.search} HTTP/${version}`, ...headers.map((pair) => pair.join(": "))];
+  const head = lines.map((line) => `${line.replace(/[\r\n]/g, " ")}\r\n`).join("");
+  return Buffer.concat([Buffer.from(`${head}\r\n`), body ?? Buffer.alloc(0)]);
+}
+
+type ShellResponseHead = Omit<HttpResponse, "address" | "body">;
+
+/** Reads the status line and the headers. Skips interim responses, such as 100 Continue. */
+async function readResponseHead(input: ProgramInput): Promise<ShellResponseHead> {
+  for (;;) {
+    const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await readHttpLine(input)) ?? [];
+    if (version === undefined) throw new HttpProtocolError("no status line");
+    const status = Number(digits);
+    const headers = await readHeaders(input);
+    const isInterim = status < 200 && status !== 101;
+    if (isInterim) continue;
+    const header = (name: string): string | undefined =>
+      headers.find(([headerName]) => headerName.toLowerCase() === name.toLowerCase())?.[1];
+    return { status, reason, version, headers, header };
+  }
+}
+
+/** Returns the response's body. Without chunks or a Content-Length, the body ends when the connection closes. */
+function openBody(
+  input: ProgramInput,
+  method: string,
+  { status, header }: ShellResponseHead,
+): AsyncIterable<Uint8Array> {
+  const isEmpty = method === "HEAD" || status === 204 || status === 304;
+  if (isEmpty) return takeBytes(input, 0);
+  if (/\bchunked\b/i.test(header("transfer-encoding") ?? "")) return readChunkedBody(input);
+  const length = header("content-length");
+  return length === undefined ? readChunks(input) : takeBytes(input, Number(length), throwConnectionReset);
+}
+
 /**
  * Sends an HTTP request, calling `onAttempt` before connecting and `onConnect` afterwards. Throws NameError,
  * Unreachable, TlsError, HttpProtocolError, or SystemError if the connection is lost.
  */
 export async function sendRequest(
   process: Process,
-  { method, url, headers, body, trust, version: httpVersion = "1.1" }: HttpRequest,
+  request: HttpRequest,
   onAttempt?: (address: string) => Promise<void>,
   onConnect?: () => void,
 ): Promise<HttpResponse> {
+  const { method, url, trust } = request;
   const { stream, address } = await dialHost(process, url.hostname, portOf(url), onAttempt);
   onConnect?.();
-  const wire =
-    url.protocol === "https:"
-      ? await process.until(connectTls(stream, url.hostname.replace(/^\[(.*)\]$/, "$1"), trust))
-      : stream;
+  const hostWithoutBrackets = url.hostname.replace(/^\[(.*)\]$/, "$1");
+  const wire = url.protocol === "https:" ? await process.until(connectTls(stream, hostWithoutBrackets, trust)) : stream;
   const { input, output, end } = wrapConnection(process, wire, address);
-  const head = [
-    `${method} ${url.pathname}${url.search} HTTP/${httpVersion}`,
-    ...headers.map((pair) => pair.join(": ")),
-  ].map((line) => `${line.replace(/[\r\n]/g, " ")}\r\n`);
-  await output.write(Buffer.concat([Buffer.from(`${head.join("")}\r\n`), body ?? Buffer.alloc(0)]));
-  for (;;) {
-    const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await readHttpLine(input)) ?? [];
-    if (version === undefined) throw new HttpProtocolError("no status line");
-    const status = Number(digits);
-    const responseHeaders = await readHeaders(input);
-    // skips interim responses such as 100 Continue
-    if (status < 200 && status !== 101) continue;
-    const header = (name: string): string | undefined =>
-      responseHeaders.find(([headerName]) => headerName.toLowerCase() === name.toLowerCase())?.[1];
-    const length = header("content-length");
-    const isEmpty = method === "HEAD" || status === 204 || status === 304;
-    let bytes: AsyncIterable<Uint8Array>;
-    if (isEmpty) bytes = takeBytes(input, 0);
-    else if (/\bchunked\b/i.test(header("transfer-encoding") ?? "")) bytes = readChunkedBody(input);
-    else if (length === undefined) bytes = readChunks(input);
-    else bytes = takeBytes(input, Number(length), throwConnectionReset);
-    const readBody = async function* (): AsyncGenerator<Uint8Array, void> {
-      try {
-        yield* bytes;
-      } finally {
-        end();
-      }
-    };
-    return { status, reason, version, headers: responseHeaders, header, address, body: readBody() };
-  }
+  await output.write(encodeRequest(request));
+
+  const head = await readResponseHead(input);
+  const bytes = openBody(input, method, head);
+  const readBody = async function* (): AsyncGenerator<Uint8Array, void> {
+    try {
+      yield* bytes;
+    } finally {
+      end();
+    }
+  };
+  return { ...head, address, body: readBody() };
 }

@@ -45,12 +45,9 @@ export const ifconfig = printingProgram((process) => {
     ],
   };
   const [name, ...settings] = process.args.slice(1).filter((word) => word !== "-a");
-  if (settings.length > 0 || (name !== undefined && !Object.hasOwn(linesByInterface, name)))
-    throw new CommandError(
-      settings.length > 0
-        ? "SIOCSIFADDR: Operation not permitted"
-        : `${name}: error fetching interface information: Device not found`,
-    );
+  if (settings.length > 0) throw new CommandError("SIOCSIFADDR: Operation not permitted");
+  if (name !== undefined && !Object.hasOwn(linesByInterface, name))
+    throw new CommandError(`${name}: error fetching interface information: Device not found`);
   return (name === undefined ? Object.values(linesByInterface) : [linesByInterface[name]])
     .map((lines) => `${lines.join("\n")}\n`)
     .join("");
@@ -60,7 +57,7 @@ export const route = printingProgram((process) => {
   if (readOptions(process.args, "n,numeric e4").rest.length > 0)
     throw new CommandError(notSimulatedMessage("changing routes"));
   const { gateway, net } = interfaceOf(process);
-  const row = (...[to, via, mask, flags]: readonly string[]): string =>
+  const row = (to: string, via: string, mask: string, flags: string): string =>
     `${to.padEnd(15)} ${via.padEnd(15)} ${mask.padEnd(15)} ${flags.padEnd(5)} 0      0        0 eth0\n`;
   const head =
     "Kernel IP routing table\nDestination     Gateway         Genmask         Flags Metric Ref    Use Iface\n";
@@ -89,29 +86,45 @@ async function hostLines(process: Process, database: string, key: string): Promi
     .map((line, i) => (i === 0 ? line + name : line));
 }
 
-export const getent: Program = async (process) => {
-  const [database = "", ...keys] = process.args.slice(1);
-  const { files } = process;
+interface GetentResult {
+  readonly lines: readonly string[];
+  readonly foundAllKeys: boolean;
+}
+
+/** Finds users or groups by name or ID. Without keys, lists all of them. */
+function findAccounts({ files }: Process, database: "passwd" | "group", keys: readonly string[]): GetentResult {
+  const list = database === "passwd" ? readUsers(files) : readGroups(files);
+  const found =
+    keys.length === 0 ? list : keys.flatMap((key) => list.filter(({ name, id }) => name === key || String(id) === key));
+  return { lines: found.map(({ fields }) => fields.join(":")), foundAllKeys: found.length >= keys.length };
+}
+
+function listHostsFile({ files }: Process): GetentResult {
+  const lines = readHostsFile(files)
+    .filter(([address]) => address)
+    .map(([address, ...names]) => `${address.padEnd(15)} ${names.join(" ")}`);
+  return { lines, foundAllKeys: true };
+}
+
+async function findHosts(process: Process, database: string, keys: readonly string[]): Promise<GetentResult> {
   const lines: string[] = [];
   let foundAllKeys = true;
+  for (const key of keys) {
+    const found = await hostLines(process, database, key);
+    lines.push(...found);
+    foundAllKeys &&= found.length > 0;
+  }
+  return { lines, foundAllKeys };
+}
+
+export const getent: Program = async (process) => {
+  const [database = "", ...keys] = process.args.slice(1);
+  let result: GetentResult;
   if (database === "passwd" || database === "group") {
-    const list = database === "passwd" ? readUsers(files) : readGroups(files);
-    const found =
-      keys.length === 0
-        ? list
-        : keys.flatMap((key) => list.filter(({ name, id }) => name === key || String(id) === key));
-    lines.push(...found.map(({ fields }) => fields.join(":")));
-    foundAllKeys = found.length >= keys.length;
+    result = findAccounts(process, database, keys);
   } else if (/^(?:hosts|ahosts(?:v[46])?)$/.test(database)) {
-    if (keys.length === 0)
-      for (const [address, ...names] of readHostsFile(files))
-        if (address) lines.push(`${address.padEnd(15)} ${names.join(" ")}`);
-    for (const key of keys) {
-      const found = await hostLines(process, database, key);
-      lines.push(...found);
-      foundAllKeys &&= found.length > 0;
-    }
+    result = keys.length === 0 ? listHostsFile(process) : await findHosts(process, database, keys);
   } else throw new CommandError(unsimulatedOrUnknown(`the database '${database}'`));
-  await process.stdout.write(lines.map((line) => `${line}\n`).join(""));
-  return foundAllKeys ? 0 : 2;
+  await process.stdout.write(result.lines.map((line) => `${line}\n`).join(""));
+  return result.foundAllKeys ? 0 : 2;
 };

@@ -11,9 +11,11 @@ import { addedDevices, changeLinks } from "./links.js";
 interface NetworkDevice {
   readonly name: string;
   readonly index: number;
-  /** The flags and settings that are printed after the device's name. */
+  /** The device's name, flags and settings, as they are printed after its index. */
   readonly title: string;
+  /** The line with the link type and the MAC address. */
   readonly link: string;
+  /** The IPv4 address and its scope, as they are printed after `inet`. */
   readonly inet?: string;
 }
 
@@ -39,6 +41,7 @@ interface IpOptions {
   readonly isBrief: boolean;
   /** The address family to show: `inet`, `inet6` or `link`. Undefined shows all. */
   readonly family: string | undefined;
+  /** The arguments after the options. */
   readonly words: readonly string[];
 }
 
@@ -85,15 +88,14 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
 function selectDevices(process: Process, words: readonly string[]): readonly NetworkDevice[] {
   const allDevices: readonly NetworkDevice[] = [...listDevices(interfaceOf(process)), ...addedDevices(process)];
   const scopeIndex = words.indexOf("scope");
-  const deviceNames = words.filter(
-    (word, i) => word !== "dev" && word !== "up" && !(scopeIndex >= 0 && (i === scopeIndex || i === scopeIndex + 1)),
-  );
+  const isScopeArgument = (i: number): boolean => scopeIndex >= 0 && (i === scopeIndex || i === scopeIndex + 1);
   const inScope = allDevices.filter(({ inet }) => scopeIndex < 0 || inet?.includes(` scope ${words[scopeIndex + 1]}`));
-  if (deviceNames.length === 0) return inScope;
-  const found = inScope.filter(({ name }) => name === deviceNames[0]);
-  if (found.length > 0 || allDevices.some(({ name }) => name === deviceNames[0])) return found;
+
+  const deviceName = words.find((word, i) => word !== "dev" && word !== "up" && !isScopeArgument(i));
+  if (deviceName === undefined) return inScope;
+  if (allDevices.some(({ name }) => name === deviceName)) return inScope.filter(({ name }) => name === deviceName);
   throw new CommandError(
-    isGnu(process.files) ? `Device "${deviceNames[0]}" does not exist.` : `can't find device '${deviceNames[0]}'`,
+    isGnu(process.files) ? `Device "${deviceName}" does not exist.` : `can't find device '${deviceName}'`,
   );
 }
 
@@ -107,6 +109,26 @@ function formatRoutes({ address, gateway, net }: InterfaceInfo, [command, ...wor
   return `${target}${isInSubnet ? "" : ` via ${gateway}`} dev eth0  src ${address}\n`;
 }
 
+/** Formats the output of a command that shows routes, rules, links or addresses. */
+function formatObjects(
+  process: Process,
+  options: IpOptions,
+  kind: string,
+  command: string,
+  args: readonly string[],
+): string {
+  if (kind === "rule")
+    return "0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n";
+  // Pods have no IPv6 routes or addresses here.
+  const isIpv6 = options.family === "inet6";
+  if (kind === "route") return isIpv6 ? "" : formatRoutes(interfaceOf(process), [command, ...args]);
+
+  const devices = selectDevices(process, args);
+  const withAddress = kind === "address";
+  if (withAddress && isIpv6) return "";
+  return devices.map((device) => formatDevice(device, options, withAddress)).join("");
+}
+
 export const ip: Program = async (process) => {
   const options = parseIpOptions(process.args);
   const [object = "", command = "show", ...rest] = options.words;
@@ -114,25 +136,17 @@ export const ip: Program = async (process) => {
     (name) => object !== "" && name.startsWith(object),
   );
   if (kind === undefined) throw new CommandError(unsimulatedOrUnknown(`the object '${object}'`));
+
   // Matches `ls`, and every abbreviation of `show` or `list`.
   const isShow = /^(?:s(?:h(?:ow?)?)?|l(?:i(?:st?)?|s)?)$/.test(command);
-  if (!isShow && !(kind === "route" && command === "get")) {
-    const problem =
-      kind === "link" ? changeLinks(process, command, rest) : "RTNETLINK answers: Operation not permitted";
-    if (problem === undefined) return 0;
-    await process.stderr.write(`ip: ${problem}\n`);
-    return problem.startsWith("RTNETLINK") ? 2 : 1;
+  if (isShow || (kind === "route" && command === "get")) {
+    // The neighbour table is always empty.
+    if (kind !== "neighbour") await process.stdout.write(formatObjects(process, options, kind, command, rest));
+    return 0;
   }
-  const { stdout } = process;
-  if (kind === "route")
-    await stdout.write(options.family === "inet6" ? "" : formatRoutes(interfaceOf(process), [command, ...rest]));
-  else if (kind === "rule")
-    await stdout.write("0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n");
-  else if (kind !== "neighbour") {
-    const devices = selectDevices(process, rest);
-    // pods have no IPv6 addresses here
-    const visibleDevices = kind === "address" && options.family === "inet6" ? [] : devices;
-    await stdout.write(visibleDevices.map((device) => formatDevice(device, options, kind === "address")).join(""));
-  }
-  return 0;
+
+  const problem = kind === "link" ? changeLinks(process, command, rest) : "RTNETLINK answers: Operation not permitted";
+  if (problem === undefined) return 0;
+  await process.stderr.write(`ip: ${problem}\n`);
+  return problem.startsWith("RTNETLINK") ? 2 : 1;
 };

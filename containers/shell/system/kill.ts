@@ -16,13 +16,10 @@ interface SignalArguments {
 /** Splits off a leading signal option, such as `-9`, `-TERM` or `-s TERM`. */
 export function splitSignal(words: readonly string[]): { readonly name: string; readonly rest: readonly string[] } {
   const [first = "", second = ""] = words;
-  const hasSeparateValue = first === "-s" || first === "-n";
-  const hasSignalOption = hasSeparateValue || /^-[^-]/.test(first);
-  const rest = words.slice(hasSeparateValue ? 2 : hasSignalOption ? 1 : 0);
-  return {
-    name: hasSeparateValue ? second : hasSignalOption ? first.slice(1) : "TERM",
-    rest: rest[0] === "--" ? rest.slice(1) : rest,
-  };
+  const operandsFrom = (index: number): readonly string[] => words.slice(words[index] === "--" ? index + 1 : index);
+  if (first === "-s" || first === "-n") return { name: second, rest: operandsFrom(2) };
+  if (/^-[^-]/.test(first)) return { name: first.slice(1), rest: operandsFrom(1) };
+  return { name: "TERM", rest: operandsFrom(0) };
 }
 
 /** Parses the signal option and the remaining arguments. Throws UsageError. */
@@ -33,7 +30,10 @@ function parseSignalArgs(words: readonly string[]): SignalArguments {
   return { signal, rest };
 }
 
-/** Sends a signal, and returns whether the process exists. If `signal` is undefined, nothing is sent. */
+/**
+ * Sends a signal, and returns whether the process exists. A negative `pid` names a process group. If `signal` is
+ * undefined, nothing is sent.
+ */
 export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
   signal
     ? machine.signal(pid, signal)
@@ -91,7 +91,9 @@ export const killall: Program = async (process) => {
   let code = 0;
   for (const name of rest) {
     const found = findByName(process, [name]);
-    for (const { pid } of found) if (signal) process.machine.signal(pid, signal);
+    if (signal) {
+      for (const { pid } of found) process.machine.signal(pid, signal);
+    }
     if (found.length > 0) continue;
     if (!isQuiet) await printError(process, `${name}: no process killed`);
     code = 1;
@@ -99,7 +101,7 @@ export const killall: Program = async (process) => {
   return code;
 };
 
-/** Finds processes by name in the node's `/proc`, for commands that run on the node. */
+/** Finds processes by name in the node's `/proc`. Returns undefined unless the command runs on the node. */
 function findNodePids({ files }: Process, names: readonly string[]): number[] | undefined {
   if (files.kind("/proc/self") || !files.kind("/proc/1/comm")) return undefined;
   const nameOf = (pid: string): string =>

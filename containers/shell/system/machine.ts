@@ -3,7 +3,7 @@ import { KERNEL_RELEASE } from "../../files/sysctl.js";
 import type { Process, Program } from "../../program.js";
 import { printingProgram } from "../complain.js";
 import { parseTimeZone, strftime } from "../dates.js";
-import { readOptions } from "../options.js";
+import { type CommandOptions, readOptions } from "../options.js";
 import { formatHumanSize } from "../sizes.js";
 import { lookUpName, readUsers } from "../users.js";
 import { commandOf } from "./ps.js";
@@ -13,6 +13,7 @@ export const PROCESSORS = 4;
 /** The machine's total memory in bytes. */
 const MEMORY = 8 * 1024 ** 3;
 const USED_MEMORY = MEMORY / 4;
+const CLEAR_SCREEN = "\x1b[H\x1b[J";
 
 export const uname = printingProgram((process) => {
   const options = readOptions(
@@ -64,9 +65,17 @@ export const uptime = printingProgram((process) => {
   return `${uptimeLine(process)}\n`;
 });
 
+/** Returns the unit in which `free` prints sizes, in bytes. */
+function selectedUnit(options: CommandOptions): number {
+  if (options.has("b")) return 1;
+  if (options.has("m")) return 1024 ** 2;
+  if (options.has("g")) return 1024 ** 3;
+  return 1024;
+}
+
 export const free = printingProgram((process) => {
   const options = readOptions(process.args, "b,bytes m,mega g,giga h,human k");
-  const unit = options.has("b") ? 1 : options.has("m") ? 1024 ** 2 : options.has("g") ? 1024 ** 3 : 1024;
+  const unit = selectedUnit(options);
   const row = (...sizes: readonly number[]): string =>
     sizes
       .map((size) => (options.has("h") ? formatHumanSize(size) : String(Math.floor(size / unit))).padStart(12))
@@ -80,7 +89,10 @@ function formatTopScreen(process: Process): string {
   const kib = (bytes: number): number => Math.floor(bytes / 1024);
   const rows = process.machine.processes().map((info) => {
     const state = info.pid === process.pid ? "R" : "S";
-    return `${String(info.pid).padStart(5)} ${String(info.parent).padStart(5)} ${String(lookUpName(users, info.uid) ?? info.uid).padEnd(8)} ${state}     1024   0%   0   0% ${commandOf(info)}`;
+    const pid = String(info.pid).padStart(5);
+    const parent = String(info.parent).padStart(5);
+    const user = String(lookUpName(users, info.uid) ?? info.uid).padEnd(8);
+    return `${pid} ${parent} ${user} ${state}     1024   0%   0   0% ${commandOf(info)}`;
   });
   return [
     `Mem: ${kib(USED_MEMORY)}K used, ${kib(MEMORY - USED_MEMORY)}K free, 0K shrd, 0K buff, ${kib(USED_MEMORY)}K cached`,
@@ -97,7 +109,7 @@ export const top: Program = async (process) => {
   const iterations = Number(options.value("n") ?? Number.POSITIVE_INFINITY);
   const isTerminal = process.descriptors.get(1)?.terminal !== undefined && !options.has("b");
   for (let i = 1; ; i++) {
-    await process.stdout.write((isTerminal ? "\x1b[H\x1b[J" : "") + formatTopScreen(process));
+    await process.stdout.write((isTerminal ? CLEAR_SCREEN : "") + formatTopScreen(process));
     if (i >= iterations) return 0;
     await process.sleep(Number(options.value("d") ?? 5) * 1000);
   }

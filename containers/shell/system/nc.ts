@@ -50,6 +50,12 @@ export async function relayStdio(process: Process, connection: ClientConnection,
   connection.end();
 }
 
+/** Returns the timeout of `-w` in milliseconds, if there is one. */
+function parseTimeout(options: CommandOptions): number | undefined {
+  const text = options.value("w");
+  return text === undefined ? undefined : parseDuration(text);
+}
+
 /** Relays the standard streams over UDP, which has no EOF in either direction. */
 async function relayUdp(
   process: Process,
@@ -65,13 +71,12 @@ async function relayUdp(
   }
   const stream = connectUdp(process, address, port);
   const connection = wrapConnection(process, stream, address);
-  const timeoutText = options.value("w");
   try {
     if (options.has("v")) await process.stderr.write(`${host} (${address}:${port}) open\n`);
-    if (!options.has("z"))
-      await (command.length > 0
-        ? runOnConnection(process, connection, command)
-        : relayStdio(process, connection, timeoutText === undefined ? undefined : parseDuration(timeoutText)));
+    // `-z` only scans the port.
+    if (options.has("z")) return 0;
+    if (command.length > 0) await runOnConnection(process, connection, command);
+    else await relayStdio(process, connection, parseTimeout(options));
     return 0;
   } finally {
     stream.destroy();
@@ -89,10 +94,12 @@ async function runOnConnection(process: Process, connection: ClientConnection, a
   connection.end();
 }
 
-/**
- * Accepts one client, or one after another with `-k` or `-ll`. Each client is connected to `command`, or to the
- * standard streams if there is no command.
- */
+/** Attaches the connection to `command`, or to the standard streams if there is no command. */
+function attach(process: Process, connection: ClientConnection, command: readonly string[]): Promise<void> {
+  return command.length > 0 ? runOnConnection(process, connection, command) : relayStdio(process, connection);
+}
+
+/** Accepts and serves one client, or one after another with `-k` or `-ll`. */
 export async function listen(
   process: Process,
   options: CommandOptions,
@@ -104,12 +111,13 @@ export async function listen(
     const stream = await acceptUdp(process, port);
     try {
       const connection = wrapConnection(process, stream, "");
-      await (command.length > 0 ? runOnConnection(process, connection, command) : relayStdio(process, connection));
+      await attach(process, connection, command);
       return 0;
     } finally {
       stream.destroy();
     }
   }
+
   const pendingConnections: Duplex[] = [];
   let notify = (): void => {};
   const stopListening = process.machine.network.listen(port, (stream) => {
@@ -126,12 +134,21 @@ export async function listen(
           }),
         );
       const connection = wrapConnection(process, pendingConnections.shift() as Duplex, "");
-      await (command.length > 0 ? runOnConnection(process, connection, command) : relayStdio(process, connection));
+      await attach(process, connection, command);
     } while (options.has("k") || options.values("l").length > 1);
     return 0;
   } finally {
     stopListening();
   }
+}
+
+/** Returns the message for a network error. Rethrows any other error. */
+function describeNetworkError(error: unknown, host: string, port: number): string {
+  if (error instanceof NameError) return `bad address '${host}'`;
+  if (error instanceof Unreachable) return `${host} (${error.address}:${port}): ${error.message}`;
+  if (error instanceof OperationTimeoutError) return "timed out";
+  if (error instanceof SystemError) return error.message;
+  throw error;
 }
 
 async function relayTcp(
@@ -141,25 +158,15 @@ async function relayTcp(
   port: number,
   command: readonly string[],
 ): Promise<number> {
-  const timeoutText = options.value("w");
   try {
-    const connection = await withTimeout(
-      process,
-      timeoutText === undefined ? undefined : parseDuration(timeoutText),
-      connect(process, host, port),
-    );
+    const connection = await withTimeout(process, parseTimeout(options), connect(process, host, port));
     if (options.has("v")) await process.stderr.write(`${host} (${connection.address}:${port}) open\n`);
     if (options.has("z")) connection.end();
-    else await (command.length > 0 ? runOnConnection(process, connection, command) : relayStdio(process, connection));
+    else await attach(process, connection, command);
     return 0;
   } catch (error) {
-    let text: string | undefined;
-    if (error instanceof NameError) text = `bad address '${host}'`;
-    else if (error instanceof Unreachable) text = `${host} (${error.address}:${port}): ${error.message}`;
-    else if (error instanceof OperationTimeoutError) text = "timed out";
-    else if (error instanceof SystemError) text = error.message;
-    if (text === undefined) throw error;
-    // a port scan prints closed ports only with `-v`
+    const text = describeNetworkError(error, host, port);
+    // A port scan (`-z`) prints closed ports only with `-v`.
     if (!options.has("z") || options.has("v")) await printError(process, text);
     return 1;
   }

@@ -3,6 +3,7 @@ import { readOptions } from "../options.js";
 import { mapLines } from "./bytes.js";
 import { checkedWidth, parseCount } from "./numbers.js";
 
+/** Creates a command that applies `change` to each line. `has` tells whether an option is given. */
 const tabCommand =
   (optionSpec: string, change: (line: string, tabWidth: number, has: (letter: string) => boolean) => string): Program =>
   (process) => {
@@ -22,7 +23,7 @@ export const expand = tabCommand("i,initial t,tabs:", (line, tabWidth, has) => {
 
 /** Replaces spaces with tabs: at the beginning of a line, or at every tab stop. */
 export const unexpand = tabCommand("a,all f,first-only t,tabs:", (line, tabWidth, has) => {
-  const isAll = (has("a") || has("t")) && !has("f");
+  const convertsWholeLine = (has("a") || has("t")) && !has("f");
   let text = "";
   let column = 0;
   let pendingBlanks = 0;
@@ -32,13 +33,15 @@ export const unexpand = tabCommand("a,all f,first-only t,tabs:", (line, tabWidth
       text += " ".repeat(pendingBlanks) + char;
       pendingBlanks = 0;
       column++;
-      if (!isAll) return text + line.slice(index + 1);
+      if (!convertsWholeLine) return text + line.slice(index + 1);
       continue;
     }
-    const next = char === "\t" ? column - (column % tabWidth) + tabWidth : column + 1;
-    pendingBlanks += next - column;
-    column = next;
+
+    const width = char === "\t" ? tabWidth - (column % tabWidth) : 1;
+    pendingBlanks += width;
+    column += width;
     if (column % tabWidth !== 0) continue;
+    // At a tab stop, the pending blanks become a tab, unless they are a single space.
     text += pendingBlanks > 1 || char === "\t" ? "\t" : " ";
     pendingBlanks = 0;
   }

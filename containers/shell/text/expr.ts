@@ -30,6 +30,18 @@ function matchPrefix(text: string, pattern: string): string {
   return String(match?.end ?? 0);
 }
 
+/** Compares two operands as numbers if both are integers, and otherwise as text. */
+function compareOperands(left: string, right: string): number {
+  const areIntegers = isInteger(left) && isInteger(right);
+  return areIntegers ? compareValues(BigInt(left), BigInt(right)) : compareValues(left, right);
+}
+
+function calculate(operator: string, left: string, right: string): string {
+  if (!isInteger(left) || !isInteger(right)) throw new CommandError("non-numeric argument");
+  if (BigInt(right) === 0n && /[/%]/.test(operator)) throw new CommandError("division by zero");
+  return String(BigInt.asIntN(64, OPERATIONS[operator](BigInt(left), BigInt(right))));
+}
+
 function applyOperator(operator: string, left: string, right: string): string {
   if (operator === ":") return matchPrefix(left, right);
   if (operator === "|") {
@@ -37,14 +49,8 @@ function applyOperator(operator: string, left: string, right: string): string {
     return isFalse(right) ? "0" : right;
   }
   if (operator === "&") return isFalse(left) || isFalse(right) ? "0" : left;
-  const areIntegers = isInteger(left) && isInteger(right);
-  if (Object.hasOwn(RELATIONS, operator))
-    return RELATIONS[operator](areIntegers ? compareValues(BigInt(left), BigInt(right)) : compareValues(left, right))
-      ? "1"
-      : "0";
-  if (!areIntegers) throw new CommandError("non-numeric argument");
-  if (BigInt(right) === 0n && /[/%]/.test(operator)) throw new CommandError("division by zero");
-  return String(BigInt.asIntN(64, OPERATIONS[operator](BigInt(left), BigInt(right))));
+  if (Object.hasOwn(RELATIONS, operator)) return RELATIONS[operator](compareOperands(left, right)) ? "1" : "0";
+  return calculate(operator, left, right);
 }
 
 /** Parses and evaluates the arguments of `expr`. Each argument is one token. */

@@ -5,6 +5,9 @@ const SPEC = /%([-+ #0]*)(\d*)(?:\.(\d*))?[hlLqjzt]*([diouxXeEfFgGaA])/;
 
 /** Larger widths and precisions are reduced to this. */
 export const MAX_WIDTH = 1_000_000;
+/** The most digits that JavaScript's `toFixed` and `toExponential` accept. */
+const MAX_DECIMALS = 100;
+const DEFAULT_DECIMALS = 6;
 
 /** The radix of each integer conversion. */
 const BASES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16 };
@@ -16,7 +19,7 @@ function formatGeneral(value: number, precision: number, keepsZeros: boolean): s
   const exponent = value === 0 ? 0 : Number(value.toExponential(digits - 1).split("e")[1]);
   const usesFixedNotation = exponent >= -4 && exponent < digits;
   const text = usesFixedNotation
-    ? value.toFixed(Math.min(100, Math.max(0, digits - 1 - exponent)))
+    ? value.toFixed(Math.min(MAX_DECIMALS, Math.max(0, digits - 1 - exponent)))
     : value.toExponential(digits - 1);
   const [mantissa, power] = text.split("e");
   const trimmed = keepsZeros || !mantissa.includes(".") ? mantissa : mantissa.replace(/\.?0+$/, "");
@@ -31,13 +34,16 @@ function formatInteger(value: bigint, type: string, precision: number | undefine
   return (isAlternateForm && value !== 0n ? (PREFIXES[type] ?? "") : "") + digits;
 }
 
+function formatFixed(value: number, decimals: number): string {
+  // `toFixed` switches to exponent notation at 1e21, so format larger numbers through BigInt.
+  if (value < 1e21) return value.toFixed(decimals);
+  const fraction = decimals > 0 ? `.${"0".repeat(decimals)}` : "";
+  return `${BigInt(value)}${fraction}`;
+}
+
 function formatFloat(value: number, type: string, decimals: number, isAlternateForm: boolean): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "nan" : "inf";
-  // `toFixed` switches to exponent notation at 1e21, so format larger numbers through BigInt.
-  if (type === "f")
-    return value >= 1e21
-      ? `${BigInt(value)}${decimals > 0 ? `.${"0".repeat(decimals)}` : ""}`
-      : value.toFixed(decimals);
+  if (type === "f") return formatFixed(value, decimals);
   if (type !== "e") return formatGeneral(value, decimals, isAlternateForm);
   const [mantissa, power] = value.toExponential(decimals).split("e");
   return `${mantissa}e${formatExponent(power)}`;
@@ -50,39 +56,62 @@ export function padded(text: string, width: number, flags: string, sign = ""): s
   return (sign + text).padStart(width);
 }
 
+/** A formatted number before it is padded. */
+interface UnpaddedNumber {
+  readonly sign: string;
+  readonly digits: string;
+  /** Whether the `0` flag applies. */
+  readonly allowsZeroPadding: boolean;
+}
+
+function signOf(isNegative: boolean, flags: string): string {
+  if (isNegative) return "-";
+  if (flags.includes("+")) return "+";
+  return flags.includes(" ") ? " " : "";
+}
+
+function convertInteger(
+  value: number | bigint,
+  type: string,
+  flags: string,
+  precision: number | undefined,
+): UnpaddedNumber {
+  const number = typeof value === "bigint" ? value : BigInt(Number.isFinite(value) ? Math.trunc(value) : 0);
+  const isSigned = !"uox".includes(type);
+  const isAlternateForm = flags.includes("#");
+  const isNegative = number < 0n;
+  let magnitude = number;
+  // Unsigned formats show a negative number in two's complement.
+  if (isNegative) magnitude = isSigned ? -number : BigInt.asUintN(64, number);
+  return {
+    sign: isSigned ? signOf(isNegative, flags) : "",
+    digits: formatInteger(magnitude, type, precision, isAlternateForm),
+    allowsZeroPadding: precision === undefined,
+  };
+}
+
+function convertFloat(value: number, type: string, flags: string, precision = DEFAULT_DECIMALS): UnpaddedNumber {
+  const isNegative = value < 0 || Object.is(value, -0);
+  const isAlternateForm = flags.includes("#");
+  return {
+    sign: signOf(isNegative, flags),
+    digits: formatFloat(Math.abs(value), type, Math.min(MAX_DECIMALS, precision), isAlternateForm),
+    allowsZeroPadding: Number.isFinite(value),
+  };
+}
+
 /** Formats a number with a printf format such as `%5.2f`. Text around the conversion is kept. */
 export function formatNumber(format: string, value: number | bigint): string {
   return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, conversion: string) => {
     const type = conversion.toLowerCase();
     const decimals = precision === undefined ? undefined : Math.min(MAX_WIDTH, Number(precision || 0));
     const isInteger = Object.hasOwn(BASES, type);
-    const isSigned = !"uox".includes(type);
-    const isAlternateForm = flags.includes("#");
-    let text = "";
-    let isNegative = false;
-    let padFlags = flags;
-    if (isInteger) {
-      const number = typeof value === "bigint" ? value : BigInt(Number.isFinite(value) ? Math.trunc(value) : 0);
-      isNegative = isSigned && number < 0n;
-      // unsigned formats show a negative number in two's complement
-      text = formatInteger(
-        isNegative ? -number : number < 0n ? BigInt.asUintN(64, number) : number,
-        type,
-        decimals,
-        isAlternateForm,
-      );
-      if (decimals !== undefined) padFlags = flags.replaceAll("0", "");
-    } else {
-      const number = Number(value);
-      isNegative = number < 0 || Object.is(number, -0);
-      text = formatFloat(Math.abs(number), type, Math.min(100, decimals ?? 6), isAlternateForm);
-      if (!Number.isFinite(number)) padFlags = flags.replaceAll("0", "");
-    }
-    let sign = "";
-    if (isNegative) sign = "-";
-    else if (isSigned && flags.includes("+")) sign = "+";
-    else if (isSigned && flags.includes(" ")) sign = " ";
+    const { sign, digits, allowsZeroPadding } = isInteger
+      ? convertInteger(value, type, flags, decimals)
+      : convertFloat(Number(value), type, flags, decimals);
+
     const isUpperCase = conversion !== type;
-    return padded(isUpperCase ? text.toUpperCase() : text, Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
+    const padFlags = allowsZeroPadding ? flags : flags.replaceAll("0", "");
+    return padded(isUpperCase ? digits.toUpperCase() : digits, Math.min(MAX_WIDTH, Number(width || 0)), padFlags, sign);
   });
 }

@@ -16,13 +16,17 @@ function findEndOfLines(bytes: Uint8Array, lines: number): number | undefined {
   return index;
 }
 
+/** The offset at the end of the first `count` bytes, or undefined if there are fewer. */
+const findEndOfBytes = (bytes: Uint8Array, count: number): number | undefined =>
+  bytes.length >= count ? count : undefined;
+
 /** Prints the first lines or bytes, and leaves the rest for the next reader. */
 async function printFirst(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
   let remaining = amount;
   while (remaining > 0) {
     const bytes = await input.read();
     if (!bytes) return;
-    const end = inBytes ? (bytes.length >= remaining ? remaining : undefined) : findEndOfLines(bytes, remaining);
+    const end = inBytes ? findEndOfBytes(bytes, remaining) : findEndOfLines(bytes, remaining);
     if (end !== undefined) {
       input.unread(bytes.subarray(end));
       return process.stdout.write(bytes.subarray(0, end));
@@ -52,10 +56,12 @@ async function printAllButLast(process: Process, input: ProgramInput, amount: nu
       await process.stdout.write(oldest);
     }
   }
+
   memory.free();
   const rest = Buffer.concat(heldBack);
-  // a last line without a newline counts too
-  const amountToPrint = inBytes ? rest.length - amount : heldBackAmount + (lacksFinalNewline ? 1 : 0) - amount;
+  // A last line without a newline counts too.
+  if (!inBytes && lacksFinalNewline) heldBackAmount++;
+  const amountToPrint = heldBackAmount - amount;
   if (amountToPrint > 0)
     await process.stdout.write(rest.subarray(0, inBytes ? amountToPrint : findEndOfLines(rest, amountToPrint)));
 }

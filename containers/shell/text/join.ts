@@ -1,6 +1,6 @@
 import type { Process, Program } from "../../program.js";
 import { Allocation, ENTRY_OVERHEAD, STRING_OVERHEAD } from "../memory.js";
-import { readOptions, UsageError } from "../options.js";
+import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { BufferedOutput, eachLine, requireInput, toBinaryString } from "./bytes.js";
 
 interface JoinRow {
@@ -31,20 +31,41 @@ async function* readGroups(
   if (group.length > 0) yield group;
 }
 
-export const join: Program = async (process) => {
-  const options = readOptions(process.args, "1:2:j:t:a:v:o:e:");
-  const [leftPath, rightPath] = options.rest;
-  if (rightPath === undefined) throw new UsageError("missing operand");
-  const separator = options.has("t") ? toBinaryString(options.value("t") as string) : undefined;
-  const keyIndexes = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
-  const leftGroups = readGroups(process, leftPath, keyIndexes[0], separator);
-  const rightGroups = readGroups(process, rightPath, keyIndexes[1], separator);
-  // The files ("1" or "2") whose rows are printed even if the other file lacks their key.
-  const unpairedFiles = [...options.values("a"), ...options.values("v")];
-  const outputFields = options.value("o")?.split(/[ ,]+/);
-  const emptyFieldText = toBinaryString(options.value("e") ?? "");
-  const output = new BufferedOutput(process.stdout);
-  const print = async (left: JoinRow | undefined, right: JoinRow | undefined): Promise<void> => {
+class JoinPrinter {
+  /** The files ("1" or "2") whose rows are printed even if the other file lacks their key. */
+  private readonly unpairedFiles: readonly string[];
+  private readonly printsPairs: boolean;
+  private readonly outputFields: readonly string[] | undefined;
+  private readonly emptyFieldText: string;
+
+  constructor(
+    private readonly output: BufferedOutput,
+    options: CommandOptions,
+    private readonly keyIndexes: readonly number[],
+    private readonly separator: string,
+  ) {
+    this.unpairedFiles = [...options.values("a"), ...options.values("v")];
+    this.printsPairs = !options.has("v");
+    this.outputFields = options.value("o")?.split(/[ ,]+/);
+    this.emptyFieldText = toBinaryString(options.value("e") ?? "");
+  }
+
+  /** Prints every combination of the rows of two groups with the same key. */
+  async printPairs(leftRows: readonly JoinRow[], rightRows: readonly JoinRow[]): Promise<void> {
+    if (!this.printsPairs) return;
+    for (const left of leftRows) {
+      for (const right of rightRows) await this.output.add(this.formatLine(left, right));
+    }
+  }
+
+  async printUnpaired(file: "1" | "2", rows: readonly JoinRow[]): Promise<void> {
+    if (!this.unpairedFiles.includes(file)) return;
+    for (const row of rows)
+      await this.output.add(file === "1" ? this.formatLine(row, undefined) : this.formatLine(undefined, row));
+  }
+
+  private formatLine(left: JoinRow | undefined, right: JoinRow | undefined): string {
+    const { keyIndexes, outputFields, emptyFieldText, separator } = this;
     const key = (left ?? right)?.key ?? "";
     const otherFields = [left, right].flatMap((row, i) => row?.fields.filter((_, at) => at !== keyIndexes[i]) ?? []);
     // Each `-o` entry is `0` for the key, or `FILE.FIELD` with both counted from 1.
@@ -54,23 +75,39 @@ export const join: Program = async (process) => {
       const fieldNumber = Number(spec.slice(2));
       return [left, right][fileNumber - 1]?.fields[fieldNumber - 1] ?? emptyFieldText;
     });
-    await output.add(`${(chosen ?? [key, ...otherFields]).join(separator ?? " ")}\n`);
-  };
-  let [leftGroup, rightGroup]: (JoinRow[] | undefined)[] = [
-    (await leftGroups.next()).value,
-    (await rightGroups.next()).value,
-  ];
-  while (leftGroup || rightGroup) {
-    const isLeftUnpaired =
-      leftGroup !== undefined && (rightGroup === undefined || leftGroup[0].key < rightGroup[0].key);
-    const isRightUnpaired =
-      !isLeftUnpaired && rightGroup !== undefined && (leftGroup === undefined || rightGroup[0].key < leftGroup[0].key);
-    if (isLeftUnpaired && unpairedFiles.includes("1")) for (const row of leftGroup ?? []) await print(row, undefined);
-    if (isRightUnpaired && unpairedFiles.includes("2")) for (const row of rightGroup ?? []) await print(undefined, row);
-    if (!isLeftUnpaired && !isRightUnpaired && !options.has("v"))
-      for (const left of leftGroup ?? []) for (const right of rightGroup ?? []) await print(left, right);
-    if (!isRightUnpaired) leftGroup = (await leftGroups.next()).value;
-    if (!isLeftUnpaired) rightGroup = (await rightGroups.next()).value;
+    return `${(chosen ?? [key, ...otherFields]).join(separator)}\n`;
+  }
+}
+
+/** Whether a group's key sorts before that of the other file's group. `other` is undefined at the end of its file. */
+const comesFirst = (group: readonly JoinRow[], other: readonly JoinRow[] | undefined): boolean =>
+  other === undefined || group[0].key < other[0].key;
+
+export const join: Program = async (process) => {
+  const options = readOptions(process.args, "1:2:j:t:a:v:o:e:");
+  const [leftPath, rightPath] = options.rest;
+  if (rightPath === undefined) throw new UsageError("missing operand");
+  const separator = options.has("t") ? toBinaryString(options.value("t") as string) : undefined;
+  const keyIndexes = ["1", "2"].map((letter) => Number(options.value(letter) ?? options.value("j") ?? 1) - 1);
+  const leftGroups = readGroups(process, leftPath, keyIndexes[0], separator);
+  const rightGroups = readGroups(process, rightPath, keyIndexes[1], separator);
+  const output = new BufferedOutput(process.stdout);
+  const printer = new JoinPrinter(output, options, keyIndexes, separator ?? " ");
+
+  let left: JoinRow[] | undefined = (await leftGroups.next()).value;
+  let right: JoinRow[] | undefined = (await rightGroups.next()).value;
+  while (left || right) {
+    if (left && comesFirst(left, right)) {
+      await printer.printUnpaired("1", left);
+      left = (await leftGroups.next()).value;
+    } else if (right && comesFirst(right, left)) {
+      await printer.printUnpaired("2", right);
+      right = (await rightGroups.next()).value;
+    } else if (left && right) {
+      await printer.printPairs(left, right);
+      left = (await leftGroups.next()).value;
+      right = (await rightGroups.next()).value;
+    }
   }
   await output.flush();
   return 0;

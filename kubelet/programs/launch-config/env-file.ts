@@ -10,36 +10,50 @@ export interface EnvFileValue {
   readonly fault?: string;
 }
 
+/** A value and the number of the line on which it ends, or else a syntax error. */
+type ParsedEnvValue = { readonly text: string; readonly lastLine: number } | { readonly fault: string };
+
+const invalid = (line: number, cause: string): { readonly fault: string } => ({
+  fault: `invalid environment variable format at line ${line}: ${cause}`,
+});
+
+/** Parses the text after `=` on the line `startLine`, counted from 1. A quoted value may continue on later lines. */
+function parseValue(text: string, lines: readonly string[], startLine: number): ParsedEnvValue {
+  // Whitespace after `=` makes the value empty, as in a shell, which would read the rest of the line as a command.
+  if (/^[ \t]/.test(text)) return { text: "", lastLine: startLine };
+  if (!text.startsWith("'")) return invalid(startLine, "value must be enclosed in single quotes");
+
+  let rest = text.slice(1);
+  let lastLine = startLine;
+  while (!rest.includes("'")) {
+    if (lastLine === lines.length)
+      return { fault: `invalid environment variable format starting at line ${startLine}: unclosed single quote` };
+    lastLine++;
+    rest += `\n${lines[lastLine - 1]}`;
+  }
+
+  // Only a comment may follow the closing quote.
+  const close = rest.indexOf("'");
+  if (!/^[ \t]*(#|$)/.test(rest.slice(close + 1))) return invalid(lastLine, "unexpected content after closing quote");
+  return { text: rest.slice(0, close), lastLine };
+}
+
 export function readEnvFileValue(content: string, key: string): EnvFileValue {
   const lines = content.replace(/\n$/, "").split(/\r?\n/);
-  const invalid = (line: number, cause: string): EnvFileValue => ({
-    fault: `invalid environment variable format at line ${line}: ${cause}`,
-  });
-  for (let i = 0; i < lines.length; i++) {
-    const line = lines[i].replace(/^[ \t]+/, "");
+  for (let lineNumber = 1; lineNumber <= lines.length; lineNumber++) {
+    const line = lines[lineNumber - 1].replace(/^[ \t]+/, "");
     if (line === "" || line.startsWith("#")) continue;
+
     const equals = line.indexOf("=");
-    if (equals < 0) return invalid(i + 1, "missing '='");
+    if (equals < 0) return invalid(lineNumber, "missing '='");
     const name = line.slice(0, equals);
-    if (name.trim() === "") return invalid(i + 1, "empty variable name");
-    if (/[ \t]$/.test(name)) return invalid(i + 1, "whitespace before '=' is not allowed");
-    let rest = line.slice(equals + 1);
-    // Whitespace after `=` makes the value empty, as in a shell, which would read the rest of the line as a command.
-    if (/^[ \t]/.test(rest)) {
-      if (name === key) return { text: "" };
-      continue;
-    }
-    if (!rest.startsWith("'")) return invalid(i + 1, "value must be enclosed in single quotes");
-    rest = rest.slice(1);
-    const startLine = i + 1;
-    while (!rest.includes("'")) {
-      if (++i === lines.length)
-        return { fault: `invalid environment variable format starting at line ${startLine}: unclosed single quote` };
-      rest += `\n${lines[i]}`;
-    }
-    const close = rest.indexOf("'");
-    if (!/^[ \t]*(#|$)/.test(rest.slice(close + 1))) return invalid(i + 1, "unexpected content after closing quote");
-    if (name === key) return { text: rest.slice(0, close) };
+    if (name.trim() === "") return invalid(lineNumber, "empty variable name");
+    if (/[ \t]$/.test(name)) return invalid(lineNumber, "whitespace before '=' is not allowed");
+
+    const value = parseValue(line.slice(equals + 1), lines, lineNumber);
+    if ("fault" in value) return value;
+    if (name === key) return { text: value.text };
+    lineNumber = value.lastLine;
   }
   return { text: "" };
 }

@@ -38,7 +38,7 @@ function mountedBy({ volumeMounts = [] }: Container, { volumes = [] }: PodSpec):
   return volumes.filter(({ name }) => names.has(name));
 }
 
-function* listConfigSources(container: Container, spec: PodSpec): Generator<ConfigSourceName> {
+function* listEnvironmentSources(container: Container): Generator<ConfigSourceName> {
   for (const { configMapRef, secretRef } of container.envFrom ?? []) {
     if (configMapRef) yield ["ConfigMap", configMapRef.name];
     if (secretRef) yield ["Secret", secretRef.name];
@@ -47,15 +47,21 @@ function* listConfigSources(container: Container, spec: PodSpec): Generator<Conf
     if (valueFrom?.configMapKeyRef) yield ["ConfigMap", valueFrom.configMapKeyRef.name];
     if (valueFrom?.secretKeyRef) yield ["Secret", valueFrom.secretKeyRef.name];
   }
-  for (const { configMap, secret, projected } of mountedBy(container, spec)) {
-    if (configMap) yield ["ConfigMap", configMap.name];
-    if (secret) yield ["Secret", secret.secretName];
-    for (const source of projected?.sources ?? []) {
-      // Skip the root CA ConfigMap, which never changes and is mounted by nearly every pod.
-      if (source.configMap && source.configMap.name !== ROOT_CA) yield ["ConfigMap", source.configMap.name];
-      if (source.secret) yield ["Secret", source.secret.name];
-    }
+}
+
+function* listVolumeSources({ configMap, secret, projected }: Volume): Generator<ConfigSourceName> {
+  if (configMap) yield ["ConfigMap", configMap.name];
+  if (secret) yield ["Secret", secret.secretName];
+  for (const source of projected?.sources ?? []) {
+    // Skip the root CA ConfigMap, which never changes and is mounted by nearly every pod.
+    if (source.configMap && source.configMap.name !== ROOT_CA) yield ["ConfigMap", source.configMap.name];
+    if (source.secret) yield ["Secret", source.secret.name];
   }
+}
+
+function* listConfigSources(container: Container, spec: PodSpec): Generator<ConfigSourceName> {
+  yield* listEnvironmentSources(container);
+  for (const volume of mountedBy(container, spec)) yield* listVolumeSources(volume);
 }
 
 /**
@@ -80,10 +86,12 @@ function readFileValues(
 }
 
 function pemsOf(pod: Pod, { certificates }: PodEnvironment): StartSnapshot["pems"] {
-  const entries = certificates && certificateSourcesOf(pod);
-  return entries?.length
-    ? new Map(entries.map((entry) => [entry[0], certificates?.resolve(pod, entry)?.pem]))
-    : undefined;
+  if (!certificates) return undefined;
+  const pems = certificateSourcesOf(pod).map((source): [string, string | undefined] => {
+    const [id] = source;
+    return [id, certificates.resolve(pod, source)?.pem];
+  });
+  return pems.length > 0 ? new Map(pems) : undefined;
 }
 
 export function takeStartSnapshot(pod: Pod, container: Container, podEnv: PodEnvironment): StartSnapshot {

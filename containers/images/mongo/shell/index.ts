@@ -32,32 +32,45 @@ class Quit extends Error {
 const MAX_PRIMARY_POLLS = 20;
 const PRIMARY_POLL_MS = 100;
 
+/** Connects to `host`. If `isSet` is true and another member is the primary, connects to that member instead. */
+async function connectThrough(process: Process, host: string, isSet: boolean): Promise<MongoClient> {
+  const client = await MongoClient.connect(process, ...splitHost(host));
+  // Poll, because members that have just started may still be electing a primary.
+  for (let i = 0; ; i++) {
+    const { setName, primary, me } = await client.runCommand("admin", { hello: 1 });
+    // Stay on this server if it is standalone, is the primary, or was addressed directly.
+    if (setName === undefined || primary === me || (primary !== undefined && !isSet)) return client;
+    if (typeof primary === "string") {
+      client.close();
+      return await MongoClient.connect(process, ...splitHost(primary));
+    }
+    if (i === MAX_PRIMARY_POLLS) return client;
+    await process.sleep(PRIMARY_POLL_MS);
+  }
+}
+
 /** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */
 async function connectToPrimary(process: Process, { hosts, isSet }: MongoshOptions): Promise<MongoClient> {
   let lastError: unknown;
-  for (const host of hosts)
+  for (const host of hosts) {
     try {
-      const client = await MongoClient.connect(process, ...splitHost(host));
-      // Poll, because members that have just started may still be electing a primary.
-      for (let i = 0; ; i++) {
-        const { setName, primary, me } = await client.runCommand("admin", { hello: 1 });
-        // Stay on this server if it is standalone, is the primary, or was addressed directly.
-        if (setName === undefined || primary === me || (primary !== undefined && !isSet)) return client;
-        if (typeof primary === "string") {
-          client.close();
-          return await MongoClient.connect(process, ...splitHost(primary));
-        }
-        if (i === MAX_PRIMARY_POLLS) return client;
-        await process.sleep(PRIMARY_POLL_MS);
-      }
+      return await connectThrough(process, host, isSet);
     } catch (error) {
       if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
       lastError = error;
     }
+  }
   throw lastError;
 }
 
+/** Returns the role that the prompt shows, given the server's reply to `hello`. */
+function promptRole({ isWritablePrimary, secondary }: MongoDocument): string {
+  if (isWritablePrimary) return "primary";
+  return secondary ? "secondary" : "other";
+}
+
 class Mongosh implements ShellServer {
+  /** The name of the current database. */
   db: string;
   private readonly runner: ScriptRunner;
 
@@ -67,6 +80,12 @@ class Mongosh implements ShellServer {
     options: MongoshOptions,
   ) {
     this.db = options.db;
+    this.runner = new ScriptRunner(this.createGlobals(), () => process.turn());
+  }
+
+  /** Creates the global variables that scripts can use. */
+  private createGlobals(): Readonly<Record<string, ScriptValue>> {
+    const { process } = this;
     const print = async (...values: readonly ScriptValue[]): Promise<undefined> => {
       const texts = await Promise.all(values.map((value) => this.formatValue(value)));
       await process.stdout.write(`${texts.join(" ")}\n`);
@@ -77,7 +96,7 @@ class Mongosh implements ShellServer {
     };
     const stringify = (value: ScriptValue, _?: ScriptValue, indent?: ScriptValue): ScriptValue =>
       JSON.stringify(value, undefined, Number(indent ?? 0));
-    const globals: Readonly<Record<string, ScriptValue>> = {
+    return {
       Date: (given) =>
         date(given === undefined ? this.now() : new Date(typeof given === "number" ? given : String(given)).getTime()),
       EJSON: { stringify },
@@ -99,7 +118,6 @@ class Mongosh implements ShellServer {
       sleep: async (ms) => void (await process.sleep(Number(ms))),
       tojson: (value) => inspectValue(value),
     };
-    this.runner = new ScriptRunner(globals, () => process.turn());
   }
 
   now = (): number => this.process.now();
@@ -174,9 +192,8 @@ class Mongosh implements ShellServer {
   async runInteractive(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
     const editor = new Editor(this.process, terminal);
     await this.runLines(async (isContinuation) => {
-      const { setName, isWritablePrimary, secondary } = await this.client.runCommand("admin", { hello: 1 });
-      const role = isWritablePrimary ? "primary" : secondary ? "secondary" : "other";
-      const setPrefix = setName === undefined ? "" : `${String(setName)} [direct: ${role}] `;
+      const hello = await this.client.runCommand("admin", { hello: 1 });
+      const setPrefix = hello.setName === undefined ? "" : `${String(hello.setName)} [direct: ${promptRole(hello)}] `;
       const line = await editor.read(isContinuation ? "... " : `${setPrefix}${this.db}> `);
       if (line === "interrupted") return undefined;
       if (line !== undefined) editor.remember(line);
@@ -195,14 +212,34 @@ async function runShell(process: Process, options: MongoshOptions, client: Mongo
     const code = await shell.runReportingErrors(script);
     if (code !== 0) return code;
   }
-  const input = process.descriptors.get(0);
   if (scripts.length > 0) return 0;
+
+  const input = process.descriptors.get(0);
   if (input?.terminal) await shell.runInteractive(input as Descriptor & { readonly terminal: Terminal });
   else {
     const lines = (await readAll(process, process.stdin)).toString().split("\n");
     await shell.runLines(async () => lines.shift());
   }
   return 0;
+}
+
+/** Looks up SRV records, and returns their targets as `host:port`. The DNS search list does not apply. */
+async function lookUpSeedList(process: Process, name: string): Promise<string[]> {
+  const { records = [] } = (await searchRecords(process, `${name}.`, "SRV")) ?? {};
+  return records.map(({ fields: [, , port, host] }) => `${host}:${port}`);
+}
+
+/** Formats a network or system error that ends the shell. Rethrows any other error. */
+function formatFatalError(error: unknown, { hosts }: MongoshOptions): string {
+  if (error instanceof NameError) return `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`;
+  if (error instanceof Unreachable) {
+    const code = error.cause instanceof SystemError ? error.cause.code : "";
+    const [, port] = splitHost(hosts[0]);
+    return `MongoNetworkError: connect ${code} ${error.address}:${port}\n`;
+  }
+  if (error instanceof MongoNetworkError) return `MongoNetworkError: ${error.message}\n`;
+  if (error instanceof SystemError) return `Error: ${error.code}: ${error.message}\n`;
+  throw error;
 }
 
 export const mongosh =
@@ -216,34 +253,22 @@ export const mongosh =
         "  $ mongosh [options] [db address] [file names (ending in .js or .mongodb)]\n",
       );
     await warnOfIgnored(process, options.ignored);
+
     let client: MongoClient | undefined;
     try {
       if (options.isSrv) {
-        // Source: MongoDB's specification "Initial DNS Seedlist Discovery". The search list does not apply
-        const name = `_mongodb._tcp.${splitHost(options.hosts[0])[0]}`;
-        const { records = [] } = (await searchRecords(process, `${name}.`, "SRV")) ?? {};
-        if (records.length === 0) return await writeAndReturn(process.stderr, `Error: querySrv ENOTFOUND ${name}\n`, 1);
-        options = { ...options, hosts: records.map(({ fields: [, , port, host] }) => `${host}:${port}`) };
+        // Source: MongoDB's specification "Initial DNS Seedlist Discovery".
+        const [domain] = splitHost(options.hosts[0]);
+        const name = `_mongodb._tcp.${domain}`;
+        const hosts = await lookUpSeedList(process, name);
+        if (hosts.length === 0) return await writeAndReturn(process.stderr, `Error: querySrv ENOTFOUND ${name}\n`, 1);
+        options = { ...options, hosts };
       }
       client = await connectToPrimary(process, options);
       return await runShell(process, options, client);
     } catch (error) {
       if (error instanceof Quit) return error.exitCode;
-      if (error instanceof NameError)
-        return writeAndReturn(process.stderr, `MongoNetworkError: getaddrinfo ENOTFOUND ${error.message}\n`, 1);
-      if (error instanceof Unreachable) {
-        const code = error.cause instanceof SystemError ? error.cause.code : "";
-        return writeAndReturn(
-          process.stderr,
-          `MongoNetworkError: connect ${code} ${error.address}:${splitHost(options.hosts[0])[1]}\n`,
-          1,
-        );
-      }
-      if (error instanceof MongoNetworkError)
-        return writeAndReturn(process.stderr, `MongoNetworkError: ${error.message}\n`, 1);
-      if (error instanceof SystemError)
-        return writeAndReturn(process.stderr, `Error: ${error.code}: ${error.message}\n`, 1);
-      throw error;
+      return writeAndReturn(process.stderr, formatFatalError(error, options), 1);
     } finally {
       client?.close();
     }

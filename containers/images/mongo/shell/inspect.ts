@@ -6,6 +6,7 @@ import { isDocument, specialType } from "../values.js";
 import { ScriptObject, type ScriptValue } from "./values.js";
 
 const MAX_LINE_WIDTH = 80;
+const LINE_MARGIN = 10;
 /** An object nested deeper than this is printed on several lines. */
 const MAX_INLINE_LEVELS = 3;
 const MAX_DEPTH = 6;
@@ -28,11 +29,18 @@ interface FormattedValue {
 
 /** Quotes a string with the first of ', " and ` that it does not contain. */
 function quoted(text: string): string {
-  const quote = !text.includes("'") ? "'" : !text.includes('"') ? '"' : "`";
+  const quote = ["'", '"'].find((mark) => !text.includes(mark)) ?? "`";
   return quote + text.replace(/[\n\r\t\\]/g, (letter) => ESCAPES[letter]) + quote;
 }
 
 const formatKey = (key: string): string => (/^[a-zA-Z_]\w*$/.test(key) ? key : quoted(key));
+
+function fitsOnOneLine(entries: readonly string[], indent: number): boolean {
+  // Node estimates the width from the indent, the opening bracket, the entries with their separators, and a margin.
+  const entriesWidth = entries.reduce((sum, entry) => sum + entry.length + ", ".length, 0);
+  const width = indent + "{".length + entriesWidth + LINE_MARGIN;
+  return width <= MAX_LINE_WIDTH && !entries.some((entry) => entry.includes("\n"));
+}
 
 function format(value: ScriptValue, depth: number, indent: number): FormattedValue {
   if (typeof value === "string") return { text: quoted(value), levels: 0 };
@@ -40,6 +48,7 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
   if (typeof value !== "object" || value === null) return { text: String(value), levels: 0 };
   const type = isDocument(value) ? specialType(value) : undefined;
   if (type) return { text: SPECIAL_TYPE_FORMATTERS[type](Object.values(value)[0]), levels: 0 };
+
   const isList = Array.isArray(value);
   const [open, close] = isList ? "[]" : "{}";
   if (depth > MAX_DEPTH) return { text: isList ? "[Array]" : "[Object]", levels: 0 };
@@ -48,13 +57,11 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
     return { text: isList ? text : `${formatKey(key)}: ${text}`, levels };
   });
   if (inner.length === 0) return { text: open + close, levels: 0 };
+
   const childLevels = inner.filter((item) => item.levels > 0).at(-1)?.levels ?? 0;
   const levels = childLevels + 1;
   const texts = inner.map(({ text }) => text);
-  // Node's estimate of the single-line width: the entries, two characters to separate each, the indent, and a margin of
-  // 10.
-  const width = texts.reduce((sum, { length }) => sum + length + 1, texts.length + indent + open.length + 10);
-  if (childLevels < MAX_INLINE_LEVELS && width <= MAX_LINE_WIDTH && !texts.some((text) => text.includes("\n")))
+  if (childLevels < MAX_INLINE_LEVELS && fitsOnOneLine(texts, indent))
     return { text: `${open} ${texts.join(", ")} ${close}`, levels };
   const newline = `\n${" ".repeat(indent)}`;
   return { text: `${open}${newline}  ${texts.join(`,${newline}  `)}${newline}${close}`, levels };

@@ -31,6 +31,7 @@ interface RoutedRequest {
   readonly isAsking: boolean;
   /** Whether the client has sent `READONLY`, which lets a replica serve its reads. */
   readonly isReading: boolean;
+  /** Whether this node stores the key. */
   hasKey(key: string): boolean;
 }
 
@@ -45,7 +46,8 @@ export function findRedirection(
   if (!owner) return "CLUSTERDOWN Hash slot not served";
   if (keys.some((key) => hashSlot(key) !== slot)) return "CROSSSLOT Keys in request don't hash to the same slot";
   if (view.state === "fail") return "CLUSTERDOWN The cluster is down";
-  const { me } = view;
+
+  // While a slot migrates, its keys are divided between two nodes.
   const migrationTarget = view.nodes.get(view.migrating.get(slot) ?? "");
   const missingKeyCount = keys.filter((key) => !hasKey(key)).length;
   if (migrationTarget && missingKeyCount > 0)
@@ -56,6 +58,9 @@ export function findRedirection(
     return keys.length > 1 && missingKeyCount > 0
       ? "TRYAGAIN Multiple keys request during rehashing of slot"
       : undefined;
-  if (owner === me || (isReading && !isWrite && me.main === owner.id)) return undefined;
+
+  const { me } = view;
+  const canServeAsReplica = isReading && !isWrite && me.main === owner.id;
+  if (owner === me || canServeAsReplica) return undefined;
   return `MOVED ${slot} ${owner.host}:${owner.port}`;
 }

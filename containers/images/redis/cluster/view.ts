@@ -18,6 +18,7 @@ export interface ClusterRules {
   log(text: string): void;
 }
 
+/** How long gossip cannot add a node again after `CLUSTER FORGET`. */
 const FORGOTTEN_MS = 60_000;
 const nodeInfoOf = ({ id, host, port, busPort, hostname, main, epoch }: RedisNodeInfo): RedisNodeInfo => ({
   id,
@@ -86,6 +87,10 @@ export class ClusterView {
     this.slots.reassign(id, undefined);
   }
 
+  private wasRecentlyForgotten(id: string, now: number): boolean {
+    return (this.forgottenUntil.get(id) ?? 0) > now;
+  }
+
   /** `CLUSTER RESET`: the node leaves its cluster. */
   reset(id: string): void {
     const { me } = this;
@@ -114,9 +119,11 @@ export class ClusterView {
    * Whether to process a message. Messages from this node itself are ignored. Apart from MEET, a message must be
    * addressed to this node, and its sender must not have been removed recently with `CLUSTER FORGET`.
    */
-  accepts({ to, nodes: [{ id }] }: ClusterMessage, now: number): boolean {
-    if (to === undefined) return id !== this.myId;
-    return to === this.myId && id !== to && (this.nodes.has(id) || (this.forgottenUntil.get(id) ?? 0) <= now);
+  accepts({ to, nodes: [sender] }: ClusterMessage, now: number): boolean {
+    if (sender.id === this.myId) return false;
+    const isMeet = to === undefined;
+    if (isMeet) return true;
+    return to === this.myId && (this.nodes.has(sender.id) || !this.wasRecentlyForgotten(sender.id, now));
   }
 
   /** Merges the view that another node has sent. */
@@ -130,6 +137,7 @@ export class ClusterView {
       this.rules.log(
         `Clear FAIL state for node ${sender.id} ():${sender.main ? "replica" : "master"} is reachable again.`,
       );
+
     const missing = peers.filter(({ health }) => health !== "").map(({ id }) => id);
     this.updateNode(sender.id, {
       ...nodeInfoOf(sender),
@@ -143,6 +151,7 @@ export class ClusterView {
     });
     this.applySlotClaims(sender);
     for (const report of peers) this.applyGossip(report, now);
+
     // If two masters share an epoch, neither would win a slot conflict. The one with the smaller ID takes a new epoch.
     const { me } = this;
     if (!me.main && !sender.main && sender.epoch === me.epoch && me.id < sender.id) this.bumpEpoch();
@@ -154,7 +163,7 @@ export class ClusterView {
     if (id === this.myId) return;
     const existing = this.nodes.get(id);
     if (!existing) {
-      if (!isLinked || (this.forgottenUntil.get(id) ?? 0) > now) return;
+      if (!isLinked || this.wasRecentlyForgotten(id, now)) return;
       this.add(report, now);
     } else if (!existing.isLinked && isLinked) this.updateNode(id, nodeInfoOf(report));
     else if (!existing.isLinked && health === "fail" && existing.health !== "fail") {
@@ -165,23 +174,36 @@ export class ClusterView {
   }
 
   /** Records the slots that a master claims. Source: clusterUpdateSlotsConfigWith. */
-  private applySlotClaims({ id, main, epoch, slots }: RedisNodeReport): void {
+  private applySlotClaims(report: RedisNodeReport): void {
+    const { id, main } = report;
     if (main) return;
     const shardMasterId = this.me.main ?? this.myId;
-    let hasLostSlot = false;
-    for (const [from, to] of slots)
-      for (let slot = from; slot <= to; slot++) {
-        if (this.slots.ownerOf(slot) === id) continue;
-        const owner = this.ownerOf(slot);
-        if (this.importing.has(slot) || (owner && owner.epoch >= epoch)) continue;
-        hasLostSlot ||= owner?.id === shardMasterId;
-        this.slots.assign(slot, id);
-      }
+    const previousOwners = this.assignClaimedSlots(report);
+    const hasLostSlot = previousOwners.has(shardMasterId);
+
     // If this node's shard has lost its last slot, replicate the slot's new owner. Otherwise, if this node's master has
     // itself become a replica, replicate its new master.
     const mastersMaster = this.master?.main;
     if (hasLostSlot && this.slots.rangesFor(shardMasterId).length === 0) this.becomeReplicaOf(id);
     else if (mastersMaster && mastersMaster !== this.myId) this.becomeReplicaOf(mastersMaster);
+  }
+
+  /**
+   * Gives a master each slot that it claims with a higher epoch than the owner's. Returns the IDs of the replaced
+   * owners.
+   */
+  private assignClaimedSlots({ id, epoch, slots }: RedisNodeReport): Set<string> {
+    const previousOwners = new Set<string>();
+    for (const [from, to] of slots) {
+      for (let slot = from; slot <= to; slot++) {
+        if (this.slots.ownerOf(slot) === id) continue;
+        const owner = this.ownerOf(slot);
+        if (this.importing.has(slot) || (owner && owner.epoch >= epoch)) continue;
+        if (owner) previousOwners.add(owner.id);
+        this.slots.assign(slot, id);
+      }
+    }
+    return previousOwners;
   }
 
   private becomeReplicaOf(id: string): void {
@@ -206,11 +228,20 @@ export class ClusterView {
 
   /** Runs failure detection and elections on the current view. */
   evaluate(now: number): void {
+    const quorum = Math.floor(this.voters.length / 2) + 1;
+    this.detectFailures(now, quorum);
+    this.castVotes();
+    this.runElection(now, quorum);
+    this.updateState();
+  }
+
+  /**
+   * Marks a peer as suspected ("fail?") once it has been disconnected for the timeout, and as failed once a quorum of
+   * masters agree.
+   */
+  private detectFailures(now: number, quorum: number): void {
     const { timeout, log } = this.rules;
     const { voters } = this;
-    const quorum = Math.floor(voters.length / 2) + 1;
-    // A peer that stays disconnected for the timeout is suspected ("fail?"). It has failed once a quorum of masters
-    // agree.
     for (const { id, isLinked, since, health } of this.peers) {
       if (isLinked || health === "fail" || (health === "" && now < since + timeout)) continue;
       this.updateNode(id, { health: "fail?" });
@@ -221,15 +252,17 @@ export class ClusterView {
       log(`Marking node ${id} () as failing (quorum reached).`);
       this.updateNode(id, { health: "fail" });
     }
-    this.castVotes();
-    this.runElection(now, quorum);
+  }
+
+  /** The cluster is "ok" if the required slots are served, and a majority of the voters is reachable. */
+  private updateState(): void {
     const servedRanges = this.voters
       .filter(({ health }) => health !== "fail")
       .flatMap(({ id }) => this.slots.rangesFor(id));
     const hasSlotCoverage = !this.rules.needsAllSlots || sizeOfRanges(servedRanges) === SLOTS;
     const reachableVoters = this.voters.filter(({ health }) => health === "").length;
     const state = hasSlotCoverage && reachableVoters > this.voters.length / 2 ? "ok" : "fail";
-    if (state !== this.state) log(`Cluster state changed: ${state}`);
+    if (state !== this.state) this.rules.log(`Cluster state changed: ${state}`);
     this.state = state;
   }
 
@@ -266,6 +299,7 @@ export class ClusterView {
     const hasTimedOut = this.election?.epoch !== undefined && now >= this.election.at + this.electionRetryMs;
     if (!needsFailover || hasTimedOut) this.election = undefined;
     if (!needsFailover) return;
+
     if (!this.election) {
       // Wait one more second for each replica that has more data, so that the most up-to-date one goes first.
       const rank = this.peers.filter(
@@ -276,10 +310,12 @@ export class ClusterView {
       rules.log(`Start of election delayed for ${delayMs} milliseconds (rank #${rank}, offset ${me.offset}).`);
     }
     if (now < this.election.at) return;
+
     if (this.election.epoch === undefined) {
       this.election = { ...this.election, epoch: ++this.epoch };
       rules.log(`Starting a failover election for epoch ${this.epoch}.`);
     }
+
     const { epoch = 0 } = this.election;
     const supporters = this.voters.filter(({ vote }) => vote?.id === me.id && vote.epoch === epoch);
     if (supporters.length < quorum) return;
@@ -305,10 +341,13 @@ export class ClusterView {
     const peerDeadlines = this.peers
       .filter(({ isLinked, health }) => !isLinked && health === "")
       .map(({ since }) => since + this.rules.timeout);
+    return Math.min(...peerDeadlines, this.electionDeadline());
+  }
+
+  /** When a scheduled election starts, or a running election times out. */
+  private electionDeadline(): number {
     const { election } = this;
-    return Math.min(
-      ...peerDeadlines,
-      election ? election.at + (election.epoch === undefined ? 0 : this.electionRetryMs) : Number.POSITIVE_INFINITY,
-    );
+    if (!election) return Number.POSITIVE_INFINITY;
+    return election.epoch === undefined ? election.at : election.at + this.electionRetryMs;
   }
 }

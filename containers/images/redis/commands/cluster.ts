@@ -35,6 +35,30 @@ function requireNode(view: ClusterView, id: string, errorMessage = `ERR Unknown 
 const keysInSlot = ({ db }: RedisCall, slot: number): string[] =>
   [...db.entries().keys()].filter((key) => hashSlot(key) === slot);
 
+/** Lists all slots of the ranges, whose first and last slots alternate in `bounds`. */
+function expandRanges(bounds: readonly number[]): number[] {
+  const slots: number[] = [];
+  for (let i = 0; i < bounds.length; i += 2) {
+    const from = bounds[i];
+    const to = bounds[i + 1];
+    if (from > to) throw new RedisError(`ERR start slot number ${from} is greater than end slot number ${to}`);
+    for (let slot = from; slot <= to; slot++) slots.push(slot);
+  }
+  return slots;
+}
+
+/** Throws RedisError if a slot is repeated, if a slot to add has an owner, or if a slot to delete has none. */
+function validateSlots(view: ClusterView, action: "add" | "del", slots: readonly number[]): void {
+  const seen = new Set<number>();
+  for (const slot of slots) {
+    const hasOwner = view.ownerOf(slot) !== undefined;
+    if (action === "add" && hasOwner) throw new RedisError(`ERR Slot ${slot} is already busy`);
+    if (action === "del" && !hasOwner) throw new RedisError(`ERR Slot ${slot} is already unassigned`);
+    if (seen.has(slot)) throw new RedisError(`ERR Slot ${slot} specified multiple times`);
+    seen.add(slot);
+  }
+}
+
 /**
  * Creates the handler for `CLUSTER ADDSLOTS` or `DELSLOTS`. With `isRange`, the arguments are pairs of first and last
  * slots.
@@ -42,31 +66,38 @@ const keysInSlot = ({ db }: RedisCall, slot: number): string[] =>
 const slotAssignmentCommand =
   (action: "add" | "del", { isRange = false } = {}): ClusterHandler =>
   ({ view }, ...words) => {
-    const isAdding = action === "add";
     const slotArguments = words.map(parseSlot);
     const name = `${action}slots${isRange ? "range" : ""}`;
     if (words.length === 0 || (isRange && words.length % 2 === 1))
       throw new RedisError(`ERR wrong number of arguments for 'cluster|${name}' command`);
-    const selected = isRange
-      ? slotArguments.flatMap((from, i) => {
-          if (i % 2 === 1) return [];
-          const to = slotArguments[i + 1];
-          if (from > to) throw new RedisError(`ERR start slot number ${from} is greater than end slot number ${to}`);
-          return Array.from({ length: to - from + 1 }, (_, j) => from + j);
-        })
-      : slotArguments;
-    const seen = new Set<number>();
-    for (const slotNumber of selected) {
-      // Only an unowned slot can be added, and only an owned one deleted.
-      const hasOwner = view.ownerOf(slotNumber) !== undefined;
-      if (isAdding ? hasOwner : !hasOwner)
-        throw new RedisError(`ERR Slot ${slotNumber} is already ${isAdding ? "busy" : "unassigned"}`);
-      if (seen.has(slotNumber)) throw new RedisError(`ERR Slot ${slotNumber} specified multiple times`);
-      seen.add(slotNumber);
-    }
-    for (const slotNumber of seen) view.slots.assign(slotNumber, isAdding ? view.me.id : undefined);
+
+    const slots = isRange ? expandRanges(slotArguments) : slotArguments;
+    validateSlots(view, action, slots);
+    const ownerId = action === "add" ? view.me.id : undefined;
+    for (const slot of slots) view.slots.assign(slot, ownerId);
     return OK;
   };
+
+/** `CLUSTER SETSLOT slot NODE id`: ends a migration by making `node` the slot's owner. */
+function transferSlot(call: ClusterCall, slot: number, node: RedisNode): void {
+  const { view } = call;
+  const { me } = view;
+  const isGivingAway = view.ownerOf(slot) === me && node !== me;
+  if (isGivingAway && keysInSlot(call, slot).length > 0)
+    throw new RedisError(
+      `ERR Can't assign hashslot ${slot} to a different node while I still hold keys for this hash slot.`,
+    );
+
+  view.migrating.delete(slot);
+  view.slots.assign(slot, node.id);
+  if (node === me && view.importing.has(slot)) {
+    view.importing.delete(slot);
+    // After an import, take a new epoch, so that this node's claim to the slot wins.
+    view.bumpEpoch();
+  }
+  // A master that gives away its last slot becomes a replica of the new owner.
+  if (isGivingAway && view.slots.rangesFor(me.id).length === 0) view.updateNode(me.id, { main: node.id });
+}
 
 const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
   const { view } = call;
@@ -80,26 +111,17 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
     view.importing.delete(slot);
     return OK;
   }
+
   if (!["migrating", "importing", "node"].includes(lowerAction) || id === "")
     throw new RedisError("ERR Invalid CLUSTER SETSLOT action or number of arguments. Try CLUSTER HELP");
   if (lowerAction === "migrating" && !isOurs) throw new RedisError(`ERR I'm not the owner of hash slot ${slot}`);
   if (lowerAction === "importing" && isOurs) throw new RedisError(`ERR I'm already the owner of hash slot ${slot}`);
   const node = requireNode(view, id, lowerAction === "node" ? undefined : `ERR I don't know about node ${id}`);
   if (node.main) throw new RedisError("ERR Target node is not a master");
+
   if (lowerAction === "migrating") view.migrating.set(slot, id);
   else if (lowerAction === "importing") view.importing.set(slot, id);
-  else {
-    if (isOurs && node !== me && keysInSlot(call, slot).length > 0)
-      throw new RedisError(
-        `ERR Can't assign hashslot ${slot} to a different node while I still hold keys for this hash slot.`,
-      );
-    view.migrating.delete(slot);
-    view.slots.assign(slot, id);
-    // After an import, take a new epoch, so that this node's claim to the slot wins.
-    if (node === me && view.importing.delete(slot)) view.bumpEpoch();
-    // A master that gives away its last slot becomes a replica of the new owner.
-    if (isOurs && node !== me && view.slots.rangesFor(me.id).length === 0) view.updateNode(me.id, { main: id });
-  }
+  else transferSlot(call, slot, node);
   return OK;
 };
 
@@ -165,7 +187,8 @@ const BUS_PORT_OFFSET = 10_000;
 const meet: ClusterHandler = ({ server }, host, port, busPort = String(Number(port) + BUS_PORT_OFFSET)) => {
   if (!/^\d+$/.test(port)) throw new RedisError(`ERR Invalid base port specified: ${port}`);
   if (!/^\d+$/.test(busPort)) throw new RedisError(`ERR Invalid bus port specified: ${busPort}`);
-  if (!/^[\d.]+$|:/.test(host) || Number(busPort) > 65_535)
+  const looksLikeIpAddress = /^[\d.]+$|:/.test(host);
+  if (!looksLikeIpAddress || Number(busPort) > 65_535)
     throw new RedisError(`ERR Invalid node address specified: ${host}:${port}`);
   server.cluster?.meet(host, Number(busPort));
   return OK;

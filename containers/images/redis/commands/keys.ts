@@ -10,25 +10,37 @@ import {
 import { typeOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
+const SECONDS = 1000;
+const MILLISECONDS = 1;
+
+/** Whether one of the options NX, XX, GT and LT prevents a change of a key's expiry time. */
+function isExpiryChangePrevented(
+  options: ReadonlyMap<string, unknown>,
+  oldExpiry: number | undefined,
+  expiresAt: number,
+): boolean {
+  return (
+    (options.has("NX") && oldExpiry !== undefined) ||
+    (options.has("XX") && oldExpiry === undefined) ||
+    (options.has("GT") && expiresAt <= (oldExpiry ?? Number.POSITIVE_INFINITY)) ||
+    (options.has("LT") && expiresAt >= (oldExpiry ?? Number.POSITIVE_INFINITY))
+  );
+}
+
 /**
- * Creates the handler for `EXPIRE` or a variant. `unitMs` is 1000 if the time argument is in seconds, and 1 for
- * milliseconds. With `isAbsolute`, the argument is a timestamp instead of a duration.
+ * Creates the handler for `EXPIRE` or a variant. `unitMs` is the unit of the time argument. With `isAbsolute`, that
+ * argument is a timestamp instead of a duration.
  */
 const expireCommand =
-  (name: string, unitMs: number, isAbsolute = false): RedisHandler =>
+  (name: string, unitMs: number, { isAbsolute = false } = {}): RedisHandler =>
   (call, key, time, ...args) => {
     const { db } = call;
     const options = parseCommandOptions(args, { NX: 0, XX: 0, GT: 0, LT: 0 });
     const expiresAt = parseInteger(time) * unitMs + (isAbsolute ? 0 : db.now());
     if (!Number.isSafeInteger(expiresAt)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
+
     const item = db.find(key);
-    const oldExpiry = item?.until;
-    const isConditionUnmet =
-      (options.has("NX") && oldExpiry !== undefined) ||
-      (options.has("XX") && oldExpiry === undefined) ||
-      (options.has("GT") && expiresAt <= (oldExpiry ?? Number.POSITIVE_INFINITY)) ||
-      (options.has("LT") && expiresAt >= (oldExpiry ?? Number.POSITIVE_INFINITY));
-    if (!item || isConditionUnmet) return 0;
+    if (!item || isExpiryChangePrevented(options, item.until, expiresAt)) return 0;
     if (expiresAt > db.now()) db.expire(key, expiresAt);
     else db.drop(key);
     call.propagateAs = ["PEXPIREAT", key, String(expiresAt)];
@@ -40,14 +52,16 @@ const expireCommand =
  * expire.
  */
 const timeToLiveCommand =
-  (unitMs: number, isAbsolute = false): RedisHandler =>
+  (unitMs: number, { isAbsolute = false } = {}): RedisHandler =>
   ({ db }, key) => {
     const item = db.find(key);
     if (!item) return -2;
-    return item.until === undefined ? -1 : Math.round((item.until - (isAbsolute ? 0 : db.now())) / unitMs);
+    if (item.until === undefined) return -1;
+    const ms = isAbsolute ? item.until : item.until - db.now();
+    return Math.round(ms / unitMs);
   };
 
-function rename({ db }: RedisCall, key: string, newKey: string, onlyIfAbsent: boolean): RedisReply {
+function rename({ db }: RedisCall, key: string, newKey: string, { onlyIfAbsent = false } = {}): RedisReply {
   const item = db.find(key);
   if (!item) throw new RedisError("ERR no such key");
   if (onlyIfAbsent && db.find(newKey)) return 0;
@@ -56,21 +70,22 @@ function rename({ db }: RedisCall, key: string, newKey: string, onlyIfAbsent: bo
   return onlyIfAbsent ? 1 : OK;
 }
 
+/** Deletes keys, and returns how many of them existed. */
 const drop: RedisHandler = ({ db }, ...keys) => keys.filter((key) => db.drop(key)).length;
 
 export const KEYS: CommandGroup = {
   reads: {
     DBSIZE: ({ db }) => db.entries().size,
     "EXISTS key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
-    "EXPIRETIME key": timeToLiveCommand(1000, true),
+    "EXPIRETIME key": timeToLiveCommand(SECONDS, { isAbsolute: true }),
     "KEYS pattern": ({ db }, pattern) => [...db.entries().keys()].filter(wildcard(pattern)),
-    "PEXPIRETIME key": timeToLiveCommand(1, true),
-    "PTTL key": timeToLiveCommand(1),
+    "PEXPIRETIME key": timeToLiveCommand(MILLISECONDS, { isAbsolute: true }),
+    "PTTL key": timeToLiveCommand(MILLISECONDS),
     RANDOMKEY: ({ db }) => {
       const keys = [...db.entries().keys()];
       return keys[Math.floor(Math.random() * keys.length)] ?? null;
     },
-    // the first reply has all keys, which the protocol allows
+    // The first reply has all keys, which the protocol allows. Its cursor "0" ends the iteration.
     "SCAN cursor ...": ({ db }, cursor, ...args) => {
       if (!/^\d+$/.test(cursor)) throw new RedisError("ERR invalid cursor");
       const options = parseCommandOptions(args, { MATCH: 1, COUNT: 1, TYPE: 1 });
@@ -85,7 +100,7 @@ export const KEYS: CommandGroup = {
       ];
     },
     "TOUCH key ...": ({ db }, ...keys) => keys.filter((key) => db.find(key)).length,
-    "TTL key": timeToLiveCommand(1000),
+    "TTL key": timeToLiveCommand(SECONDS),
     "TYPE key": ({ db }, key) => {
       const item = db.find(key);
       return new StatusReply(item ? typeOf(item.data) : "none");
@@ -93,8 +108,8 @@ export const KEYS: CommandGroup = {
   },
   writes: {
     "DEL key ...": drop,
-    "EXPIRE key seconds ...": expireCommand("expire", 1000),
-    "EXPIREAT key seconds ...": expireCommand("expireat", 1000, true),
+    "EXPIRE key seconds ...": expireCommand("expire", SECONDS),
+    "EXPIREAT key seconds ...": expireCommand("expireat", SECONDS, { isAbsolute: true }),
     "FLUSHALL ...": ({ server }) => {
       for (const db of server.databases) db.clear();
       return OK;
@@ -103,11 +118,14 @@ export const KEYS: CommandGroup = {
       db.clear();
       return OK;
     },
-    "PERSIST key": ({ db }, key) => Number(db.find(key)?.until !== undefined && db.expire(key, undefined)),
-    "PEXPIRE key milliseconds ...": expireCommand("pexpire", 1),
-    "PEXPIREAT key milliseconds ...": expireCommand("pexpireat", 1, true),
-    "RENAME key newkey": (call, key, newKey) => rename(call, key, newKey, false),
-    "RENAMENX key newkey": (call, key, newKey) => rename(call, key, newKey, true),
+    "PERSIST key": ({ db }, key) => {
+      if (db.find(key)?.until === undefined) return 0;
+      return Number(db.expire(key, undefined));
+    },
+    "PEXPIRE key milliseconds ...": expireCommand("pexpire", MILLISECONDS),
+    "PEXPIREAT key milliseconds ...": expireCommand("pexpireat", MILLISECONDS, { isAbsolute: true }),
+    "RENAME key newkey": (call, key, newKey) => rename(call, key, newKey),
+    "RENAMENX key newkey": (call, key, newKey) => rename(call, key, newKey, { onlyIfAbsent: true }),
     "UNLINK key ...": drop,
   },
 };

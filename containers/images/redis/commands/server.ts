@@ -4,30 +4,43 @@ import { info } from "../info.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import { unknownError, unsimulatedError } from "../unsimulated.js";
 
-function config({ server }: RedisCall, word: string, ...args: string[]): RedisReply {
+function getConfig({ server }: RedisCall, patterns: readonly string[]): RedisReply {
+  const isOneLiteralName = patterns.length === 1 && /^[\w-]+$/.test(patterns[0]);
+  if (isOneLiteralName && !server.config.has(patterns[0])) throw unknownError(`the setting ${patterns[0]}`);
+  return patterns.flatMap((pattern) => server.config.matching(pattern));
+}
+
+function setConfig({ server }: RedisCall, args: string[]): RedisReply {
   const { config: settings, disk } = server;
+  for (const [name] of toPairs(args, "config|set")) {
+    if (!settings.has(name)) throw unknownError(`the setting ${name}`);
+  }
+  for (const [name, value] of toPairs(args, "config|set")) settings.set(name, value);
+
+  // Apply the persistence settings. AOF is the append-only file.
+  if (settings.get("appendonly") === "yes" && !disk.aof.isOpen) {
+    try {
+      disk.startAof();
+    } catch (error) {
+      if (!(error instanceof SystemError)) throw error;
+      settings.set("appendonly", "no");
+      throw new RedisError(
+        "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs.",
+      );
+    }
+  }
+  if (settings.get("appendonly") !== "yes") disk.close();
+  disk.scheduleSave();
+  return OK;
+}
+
+function config(call: RedisCall, word: string, ...args: string[]): RedisReply {
+  const { server } = call;
   switch (word.toUpperCase()) {
     case "GET":
-      if (args.length === 1 && /^[\w-]+$/.test(args[0]) && !settings.has(args[0]))
-        throw unknownError(`the setting ${args[0]}`);
-      return args.flatMap((pattern) => settings.matching(pattern));
+      return getConfig(call, args);
     case "SET":
-      for (const [name] of toPairs(args, "config|set"))
-        if (!settings.has(name)) throw unknownError(`the setting ${name}`);
-      for (const [name, value] of toPairs(args, "config|set")) settings.set(name, value);
-      if (settings.get("appendonly") === "yes" && !disk.aof.isOpen)
-        try {
-          disk.startAof();
-        } catch (error) {
-          if (!(error instanceof SystemError)) throw error;
-          settings.set("appendonly", "no");
-          throw new RedisError(
-            "ERR CONFIG SET failed (possibly related to argument 'appendonly') - Unable to turn on AOF. Check server logs.",
-          );
-        }
-      if (settings.get("appendonly") !== "yes") disk.close();
-      disk.scheduleSave();
-      return OK;
+      return setConfig(call, args);
     case "REWRITE":
       // The server has a config file only if its first argument exists and is not an option.
       if (!/^[^-]/.test(server.process.args[1] ?? ""))

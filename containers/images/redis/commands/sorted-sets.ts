@@ -18,8 +18,13 @@ type ScoredMember = readonly [member: string, score: number];
 const sortedMembers = (db: RedisKeyspace, key: string): ScoredMember[] =>
   [...(db.scores(key) ?? [])].sort(([nameA, scoreA], [nameB, scoreB]) => scoreA - scoreB || (nameA < nameB ? -1 : 1));
 
+const namesOf = (entries: readonly ScoredMember[]): string[] => entries.map(([member]) => member);
+
+const namesAndScoresOf = (entries: readonly ScoredMember[]): string[] =>
+  entries.flatMap(([member, score]) => [member, formatFloat(score)]);
+
 const formatMembers = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
-  withScores ? entries.flatMap(([member, score]) => [member, formatFloat(score)]) : entries.map(([member]) => member);
+  withScores ? namesAndScoresOf(entries) : namesOf(entries);
 
 /** Sets a member's score, and returns whether the member is new. */
 function setScore(db: RedisKeyspace, key: string, member: string, score: number): boolean {
@@ -30,8 +35,10 @@ function setScore(db: RedisKeyspace, key: string, member: string, score: number)
   return isNew;
 }
 
-/** `ZADD`: the arguments are flags, followed by pairs of a score and a member. */
-function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
+type SortedSetAddOptions = ReadonlyMap<string, unknown>;
+
+/** Parses the arguments of `ZADD`: flags, followed by pairs of a score and a member. */
+function parseAddArguments(args: readonly string[]): { options: SortedSetAddOptions; entries: ScoredMember[] } {
   const pairsStart = args.findIndex((word) => !/^(?:nx|xx|gt|lt|ch|incr)$/i.test(word));
   const options = parseCommandOptions(args.slice(0, pairsStart), { NX: 0, XX: 0, GT: 0, LT: 0, CH: 0, INCR: 0 });
   const pairs = args.slice(pairsStart);
@@ -40,24 +47,43 @@ function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
     { length: pairs.length / 2 },
     (_, i): ScoredMember => [pairs[2 * i + 1], parseDouble(pairs[2 * i])],
   );
+  return { options, entries };
+}
+
+/** Whether `ZADD` writes a score, given its flags and the member's old score. */
+function shouldSetScore(options: SortedSetAddOptions, old: number | undefined, score: number): boolean {
+  if (old === undefined) return !options.has("XX");
+  if (options.has("NX")) return false;
+  if (options.has("GT") && score <= old) return false;
+  if (options.has("LT") && score >= old) return false;
+  return score !== old;
+}
+
+/** `ZADD` with INCR. Returns the resulting score, or null if a flag has prevented the change. */
+function incrementScore(
+  db: RedisKeyspace,
+  key: string,
+  [member, increment]: ScoredMember,
+  options: SortedSetAddOptions,
+): RedisReply {
+  const old = db.scores(key)?.get(member);
+  const score = increment + (old ?? 0);
+  if (shouldSetScore(options, old, score)) setScore(db, key, member, score);
+  else if (score !== old) return null;
+  return formatFloat(score);
+}
+
+function add({ db }: RedisCall, key: string, ...args: string[]): RedisReply {
+  const { options, entries } = parseAddArguments(args);
+  if (options.has("INCR")) return incrementScore(db, key, entries[0], options);
+
   let addedCount = 0;
   let updatedCount = 0;
-  for (const [member, given] of entries) {
-    const old = db.scores(key)?.get(member);
-    const score = options.has("INCR") ? given + (old ?? 0) : given;
-    const isSkipped =
-      old === undefined
-        ? options.has("XX")
-        : options.has("NX") ||
-          (options.has("GT") && score <= old) ||
-          (options.has("LT") && score >= old) ||
-          score === old;
-    if (!isSkipped) {
-      const isNew = setScore(db, key, member, score);
-      if (isNew) addedCount++;
-      else updatedCount++;
-    }
-    if (options.has("INCR")) return isSkipped && score !== old ? null : formatFloat(score);
+  for (const [member, score] of entries) {
+    if (!shouldSetScore(options, db.scores(key)?.get(member), score)) continue;
+    const isNew = setScore(db, key, member, score);
+    if (isNew) addedCount++;
+    else updatedCount++;
   }
   return options.has("CH") ? addedCount + updatedCount : addedCount;
 }
@@ -81,7 +107,7 @@ function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: s
 }
 
 const rangeByScoreCommand =
-  (isReversed: boolean): RedisHandler =>
+  ({ isReversed = false } = {}): RedisHandler =>
   ({ db }, key, first, last, ...args) => {
     const options = parseCommandOptions(args, { WITHSCORES: 0, LIMIT: 2 });
     const entries = isReversed
@@ -104,7 +130,7 @@ const rangeByRank = (
 };
 
 const rankCommand =
-  (isReversed: boolean): RedisHandler =>
+  ({ isReversed = false } = {}): RedisHandler =>
   ({ db }, key, member, ...args) => {
     // No options are supported, so this rejects any extra argument.
     parseCommandOptions(args, {});
@@ -115,14 +141,14 @@ const rankCommand =
   };
 
 const popCommand =
-  (fromHighest: boolean): RedisHandler =>
+  (end: "highest" | "lowest"): RedisHandler =>
   ({ db }, key, ...args) => {
     const count = parseInteger(args[0] ?? "1");
     if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
     const entries = sortedMembers(db, key);
-    const chosen = (fromHighest ? entries.reverse() : entries).slice(0, count);
-    remove(db, key, formatMembers(chosen, false));
-    return formatMembers(chosen, true);
+    const chosen = (end === "highest" ? entries.reverse() : entries).slice(0, count);
+    remove(db, key, namesOf(chosen));
+    return namesAndScoresOf(chosen);
   };
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
@@ -143,23 +169,19 @@ export const SORTED_SETS: CommandGroup = {
           isReversed: options.has("REV"),
           withScores: options.has("WITHSCORES"),
         });
-      return rangeByScoreCommand(options.has("REV"))(
-        call,
-        key,
-        first,
-        last,
-        ...args.filter((word) => !/^(?:rev|byscore)$/i.test(word)),
-      );
+      const rangeByScore = rangeByScoreCommand({ isReversed: options.has("REV") });
+      const otherArgs = args.filter((word) => !/^(?:rev|byscore)$/i.test(word));
+      return rangeByScore(call, key, first, last, ...otherArgs);
     },
-    "ZRANGEBYSCORE key min max ...": rangeByScoreCommand(false),
-    "ZRANK key member ...": rankCommand(false),
+    "ZRANGEBYSCORE key min max ...": rangeByScoreCommand(),
+    "ZRANK key member ...": rankCommand(),
     "ZREVRANGE key start stop ...": (call, key, first, last, ...args) =>
       rangeByRank(call, key, first, last, {
         isReversed: true,
         withScores: parseCommandOptions(args, { WITHSCORES: 0 }).has("WITHSCORES"),
       }),
-    "ZREVRANGEBYSCORE key max min ...": rangeByScoreCommand(true),
-    "ZREVRANK key member ...": rankCommand(true),
+    "ZREVRANGEBYSCORE key max min ...": rangeByScoreCommand({ isReversed: true }),
+    "ZREVRANK key member ...": rankCommand({ isReversed: true }),
     "ZSCORE key member": ({ db }, key, member) => {
       const score = db.scores(key)?.get(member);
       return score === undefined ? null : formatFloat(score);
@@ -172,10 +194,10 @@ export const SORTED_SETS: CommandGroup = {
       setScore(db, key, member, score);
       return formatFloat(score);
     },
-    "ZPOPMAX key ...": popCommand(true),
-    "ZPOPMIN key ...": popCommand(false),
+    "ZPOPMAX key ...": popCommand("highest"),
+    "ZPOPMIN key ...": popCommand("lowest"),
     "ZREM key member ...": ({ db }, key, ...members) => remove(db, key, members),
     "ZREMRANGEBYSCORE key min max": ({ db }, key, min, max) =>
-      remove(db, key, formatMembers(membersInScoreRange(db, key, min, max), false)),
+      remove(db, key, namesOf(membersInScoreRange(db, key, min, max))),
   },
 };

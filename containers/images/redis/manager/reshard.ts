@@ -34,13 +34,14 @@ async function moveSlot(
   manager: ClusterManager,
   { source, slot }: SlotMove,
   target: ManagedNode,
-  isQuiet: boolean,
+  { isQuiet = false } = {},
 ): Promise<void> {
   const setSlot = (node: ManagedNode, ...args: readonly string[]): Promise<unknown> =>
     manager.request(node, "CLUSTER", "SETSLOT", slot, ...args);
   if (!isQuiet) await manager.print(`Moving slot ${slot} from ${hostPortOf(source)} to ${hostPortOf(target)}: `);
   await setSlot(target, "importing", source.id);
   await setSlot(source, "migrating", target.id);
+
   const authArgs = manager.password === undefined ? [] : ["AUTH", manager.password];
   for (;;) {
     const keys = await manager.request(source, "CLUSTER", "GETKEYSINSLOT", slot, KEYS_PER_BATCH);
@@ -62,11 +63,14 @@ async function moveSlot(
     if (!isQuiet) await manager.print(".".repeat(keys.length));
   }
   if (!isQuiet) await manager.print("\n");
+
   // Do not notify the source if this was its last slot. It then becomes a replica, and gets further updates from its
   // master.
   const isLastSlot = source.slots.size === 1;
-  for (const node of [target, source, ...manager.masters.filter((peer) => peer !== source && peer !== target)])
+  const otherMasters = manager.masters.filter((peer) => peer !== source && peer !== target);
+  for (const node of [target, source, ...otherMasters]) {
     if (node !== source || !isLastSlot) await setSlot(node, "node", target.id);
+  }
   source.slots.delete(slot);
   target.slots.add(slot);
 }
@@ -98,6 +102,7 @@ async function readSourceNodes(manager: ClusterManager, target: ManagedNode): Pr
 export async function reshard(manager: ClusterManager, args: readonly string[]): Promise<boolean> {
   await manager.load(...parseAddress(args));
   if (!(await check(manager))) throw new ManagerError("*** Please fix your cluster problems before resharding\n");
+
   let count = Number(manager.option("slots") ?? 0);
   while (!(count > 0 && count <= SLOTS))
     count = Number.parseInt(await manager.prompt(`How many slots do you want to move (from 1 to ${SLOTS})? `), 10);
@@ -107,6 +112,7 @@ export async function reshard(manager: ClusterManager, args: readonly string[]):
   );
   const sources = await readSourceNodes(manager, target);
   if (sources.length === 0) throw new ManagerError("*** No source nodes given, operation aborted.\n");
+
   const describeNode = (node: ManagedNode): string => manager.describe(node, "    ");
   await manager.print(
     `\nReady to move ${count} slots.\n  Source nodes:\n${sources.map(describeNode).join("")}  Destination node:\n${describeNode(target)}`,
@@ -115,13 +121,60 @@ export async function reshard(manager: ClusterManager, args: readonly string[]):
   await manager.print(
     `  Resharding plan:\n${moves.map(({ slot, source }) => `    Moving slot ${slot} from ${source.id}\n`).join("")}`,
   );
-  if (
-    manager.option("yes") === undefined &&
-    (await manager.prompt("Do you want to proceed with the proposed reshard plan (yes/no)? ")) !== "yes"
-  )
-    return false;
-  for (const slotMove of moves) await moveSlot(manager, slotMove, target, false);
+
+  if (manager.option("yes") === undefined) {
+    const answer = await manager.prompt("Do you want to proceed with the proposed reshard plan (yes/no)? ");
+    if (answer !== "yes") return false;
+  }
+  for (const slotMove of moves) await moveSlot(manager, slotMove, target);
   return true;
+}
+
+interface SlotBalance {
+  readonly node: ManagedNode;
+  /** How many slots the node must give away. Negative if it must receive slots. */
+  surplus: number;
+}
+
+/**
+ * Compares each node's slot count with `expected`. The result is sorted from the largest deficit to the largest
+ * surplus.
+ */
+function computeBalances(nodes: readonly ManagedNode[], expected: number): SlotBalance[] {
+  const balances = nodes.map((node) => ({ node, surplus: node.slots.size - expected }));
+  let leftoverSlots = balances.reduce((sum, { surplus }) => sum + surplus, 0);
+  // Rounding `expected` down leaves some slots over. Hand them out, one at a time, to the nodes without a surplus.
+  while (leftoverSlots > 0) {
+    for (const balance of balances) {
+      if (balance.surplus > 0 || leftoverSlots === 0) continue;
+      balance.surplus--;
+      leftoverSlots--;
+    }
+  }
+  return balances.sort((a, b) => a.surplus - b.surplus);
+}
+
+/** Moves slots from the largest surplus to the largest deficit, working inwards from both ends of the sorted list. */
+async function evenOutBalances(manager: ClusterManager, balances: readonly SlotBalance[]): Promise<void> {
+  let to = 0;
+  let from = balances.length - 1;
+  while (to < from) {
+    const target = balances[to];
+    const source = balances[from];
+    const count = Math.min(Math.abs(target.surplus), Math.abs(source.surplus));
+    if (count > 0) {
+      await manager.print(`Moving ${count} slots from ${hostPortOf(source.node)} to ${hostPortOf(target.node)}\n`);
+      for (const slotMove of planMoves([source.node], count)) {
+        if (manager.option("simulate") === undefined) await moveSlot(manager, slotMove, target.node, { isQuiet: true });
+        await manager.print("#");
+      }
+      await manager.print("\n");
+    }
+    target.surplus += count;
+    source.surplus -= count;
+    if (target.surplus === 0) to++;
+    if (source.surplus === 0) from--;
+  }
 }
 
 export async function rebalance(manager: ClusterManager, args: readonly string[]): Promise<boolean> {
@@ -133,6 +186,7 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
     await manager.log("error", "*** Please fix your cluster problems before rebalancing");
     return false;
   }
+
   const expected = Math.floor(SLOTS / involved.length);
   const threshold = Number(manager.option("threshold") ?? DEFAULT_THRESHOLD_PERCENT);
   const exceedsThreshold = ({ slots }: ManagedNode): boolean =>
@@ -144,37 +198,12 @@ export async function rebalance(manager: ClusterManager, args: readonly string[]
     );
     return true;
   }
-  const balances = involved.map((node) => ({ node, surplus: node.slots.size - expected }));
-  let leftoverSlots = balances.reduce((sum, { surplus }) => sum + surplus, 0);
-  // Rounding `expected` down leaves some slots over. Hand them out, one at a time, to the nodes without a surplus.
-  while (leftoverSlots > 0)
-    for (const balance of balances) {
-      if (balance.surplus > 0 || leftoverSlots === 0) continue;
-      balance.surplus--;
-      leftoverSlots--;
-    }
-  balances.sort((a, b) => a.surplus - b.surplus);
+
+  const balances = computeBalances(involved, expected);
   await manager.log(
     "info",
     `>>> Rebalancing across ${involved.length} nodes. Total weight = ${involved.length.toFixed(2)}`,
   );
-  // Work inwards from both ends, moving slots from the largest surplus to the largest deficit.
-  for (let [to, from] = [0, balances.length - 1]; to < from; ) {
-    const target = balances[to];
-    const source = balances[from];
-    const count = Math.min(Math.abs(target.surplus), Math.abs(source.surplus));
-    if (count > 0) {
-      await manager.print(`Moving ${count} slots from ${hostPortOf(source.node)} to ${hostPortOf(target.node)}\n`);
-      for (const slotMove of planMoves([source.node], count)) {
-        if (manager.option("simulate") === undefined) await moveSlot(manager, slotMove, target.node, true);
-        await manager.print("#");
-      }
-      await manager.print("\n");
-    }
-    target.surplus += count;
-    source.surplus -= count;
-    if (target.surplus === 0) to++;
-    if (source.surplus === 0) from--;
-  }
+  await evenOutBalances(manager, balances);
   return true;
 }

@@ -14,6 +14,7 @@ const DIRECTIVE =
 
 interface PrintfResult {
   readonly bytes: Uint8Array;
+  /** The error messages, each as dash, ash and bash word it. */
   readonly errors: readonly PerDialect<string>[];
   readonly status: number;
 }
@@ -55,6 +56,108 @@ function formatDate(format: string, value: string | undefined, process: PrintfCo
 }
 
 /**
+ * Describes an invalid directive. `directive` is the part that matched, and `rest` is the format from the directive on.
+ */
+function describeInvalidDirective(directive: string, letter: string | undefined, rest: string): PerDialect<string> {
+  // The invalid character is the unsupported `q`, or else the character after the match.
+  const invalidIndex = directive.length - (letter ? 1 : 0);
+  const char = rest[invalidIndex];
+  if (char === undefined) return ["missing format character", "%: invalid format", "`%': missing format character"];
+  return [
+    `${directive}${letter ? "" : char}: invalid directive`,
+    `%${rest.slice(invalidIndex)}: invalid format`,
+    `\`${char}': invalid format character`,
+  ];
+}
+
+/** Builds the output of one `printf` call, consuming the arguments as directives need them. */
+class PrintfFormatter {
+  private readonly errors: PerDialect<string>[] = [];
+  private readonly remainingArgs: string[];
+  private text = "";
+  private hasInvalidDirective = false;
+  /** Whether `\c` or an invalid directive has ended the output. */
+  private isStopped = false;
+
+  constructor(
+    private readonly format: string,
+    args: readonly string[],
+    private readonly dialect: Dialect,
+    private readonly process: PrintfContext,
+  ) {
+    this.remainingArgs = [...args];
+  }
+
+  run(): PrintfResult {
+    const { remainingArgs } = this;
+    do {
+      const argCountBefore = remainingArgs.length;
+      this.applyFormatOnce();
+      if (remainingArgs.length === argCountBefore) break;
+    } while (remainingArgs.length > 0 && !this.isStopped);
+    return { bytes: encode(this.text), errors: this.errors, status: this.exitStatus() };
+  }
+
+  private exitStatus(): number {
+    if (this.hasInvalidDirective && this.dialect === "dash") return 2;
+    return this.errors.length > 0 ? 1 : 0;
+  }
+
+  private applyFormatOnce(): void {
+    const { format } = this;
+    let literalStart = 0;
+    for (const match of format.matchAll(DIRECTIVE)) {
+      this.appendLiteral(format.slice(literalStart, match.index));
+      if (this.isStopped) return;
+      this.appendDirective(match);
+      if (this.isStopped) return;
+      literalStart = match.index + match[0].length;
+    }
+    this.appendLiteral(format.slice(literalStart));
+  }
+
+  private appendLiteral(literal: string): void {
+    const { text, isStopped } = expandEscapes(literal, "format", this.dialect);
+    this.text += text;
+    this.isStopped ||= isStopped;
+  }
+
+  private appendDirective(match: RegExpExecArray): void {
+    const [directive, date, dateFormat = "", flags = "", width, precision, letter] = match;
+    const isBash = this.dialect === "bash";
+    if (directive === "%%") {
+      this.text += "%";
+    } else if (date !== undefined && isBash) {
+      this.text += formatDate(dateFormat, this.remainingArgs.shift(), this.process);
+    } else if (letter === undefined || (letter === "q" && !isBash)) {
+      this.errors.push(describeInvalidDirective(directive, letter, this.format.slice(match.index)));
+      this.hasInvalidDirective = true;
+      this.isStopped = true;
+    } else {
+      this.appendNextArgument({ letter, flags, width: this.takeSize(width), precision: this.takeSize(precision) });
+    }
+  }
+
+  /** Resolves a width or precision. `*` takes it from the next argument. */
+  private takeSize(field: string | undefined): number | undefined {
+    if (field === undefined) return undefined;
+    const size = field === "*" ? this.remainingArgs.shift() : field;
+    return Math.min(MAX_WIDTH, Number(size) || 0);
+  }
+
+  private appendNextArgument(directive: FormatDirective): void {
+    const value = this.remainingArgs.shift();
+    if (directive.letter === "b") {
+      const { text, isStopped } = expandEscapes(value ?? "", "echo", this.dialect);
+      this.text += padded(text, directive.flags, directive.width);
+      this.isStopped ||= isStopped;
+    } else {
+      this.text += formatDirective(directive, value, this.errors, this.dialect);
+    }
+  }
+}
+
+/**
  * Formats the arguments. The format is reused as long as arguments remain and each pass consumes at least one. `\c` or
  * an invalid directive ends the output early.
  */
@@ -64,69 +167,7 @@ export function formatPrintf(
   dialect: Dialect,
   process: PrintfContext,
 ): PrintfResult {
-  const errors: PerDialect<string>[] = [];
-  let status = 0;
-  const remainingArgs = [...args];
-  let text = "";
-  let isStopped = false;
-  const appendLiteral = (part: string): void => {
-    const result = expandEscapes(part, "format", dialect);
-    text += result.text;
-    isStopped ||= result.isStopped;
-  };
-  do {
-    const argCountBefore = remainingArgs.length;
-    let literalStart = 0;
-    for (const match of format.matchAll(DIRECTIVE)) {
-      appendLiteral(format.slice(literalStart, match.index));
-      literalStart = match.index + match[0].length;
-      if (isStopped) break;
-      const [directive, date, dateFormat = "", flags = "", width, precision, letter] = match;
-      if (directive === "%%") text += "%";
-      else if (date !== undefined && dialect === "bash") text += formatDate(dateFormat, remainingArgs.shift(), process);
-      else if (letter === undefined || (letter === "q" && dialect !== "bash")) {
-        const rest = format.slice(match.index);
-        // The invalid character is the unsupported `q`, or else the character after the match.
-        const invalidIndex = directive.length - (letter ? 1 : 0);
-        const char = rest[invalidIndex];
-        errors.push(
-          char === undefined
-            ? ["missing format character", "%: invalid format", "`%': missing format character"]
-            : [
-                `${directive}${letter ? "" : char}: invalid directive`,
-                `%${rest.slice(invalidIndex)}: invalid format`,
-                `\`${char}': invalid format character`,
-              ],
-        );
-        status = dialect === "dash" ? 2 : 1;
-        isStopped = true;
-      } else {
-        // A width or precision of `*` is taken from the next argument.
-        const resolveSize = (field: string | undefined): number | undefined =>
-          field === undefined
-            ? undefined
-            : Math.min(MAX_WIDTH, field === "*" ? Number(remainingArgs.shift()) || 0 : Number(field) || 0);
-        const fieldWidth = resolveSize(width);
-        const fieldPrecision = resolveSize(precision);
-        const value = remainingArgs.shift();
-        if (letter === "b") {
-          const result = expandEscapes(value ?? "", "echo", dialect);
-          text += padded(result.text, flags, fieldWidth);
-          isStopped ||= result.isStopped;
-        } else
-          text += formatDirective(
-            { letter, flags, width: fieldWidth, precision: fieldPrecision },
-            value,
-            errors,
-            dialect,
-          );
-      }
-      if (isStopped) break;
-    }
-    if (!isStopped) appendLiteral(format.slice(literalStart));
-    if (remainingArgs.length === argCountBefore) break;
-  } while (remainingArgs.length > 0 && !isStopped);
-  return { bytes: encode(text), errors, status: status || (errors.length > 0 ? 1 : 0) };
+  return new PrintfFormatter(format, args, dialect, process).run();
 }
 
 /** Pads a string to a width measured in bytes. */
@@ -186,6 +227,7 @@ function parseIntegerArg(text: string | undefined, errors: PerDialect<string>[],
     if (dialect === "ash") return 0n;
     return BigInt(/^[-+]?\d+/.exec(trimmed)?.[0].replace("+", "") ?? 0);
   }
-  const value = BigInt(/^0[0-7]+$/.test(digits) ? `0o${digits.slice(1)}` : digits.replace(/^0+(?=\d)/, ""));
+  const isOctal = /^0[0-7]+$/.test(digits);
+  const value = BigInt(isOctal ? `0o${digits.slice(1)}` : digits.replace(/^0+(?=\d)/, ""));
   return sign === "-" ? -value : value;
 }

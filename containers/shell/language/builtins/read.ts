@@ -16,6 +16,8 @@ const MAX_LINE_LENGTH = 16 * 1024 * 1024;
 const TIMED_OUT = 128 + 14;
 const NEWLINE = 10;
 const NO_DELIMITER = -1;
+/** Matches a line that ends with an unescaped backslash. */
+const LINE_CONTINUATION = /(?:^|[^\\])(?:\\\\)*\\$/;
 
 interface InputLine {
   readonly text: string;
@@ -30,6 +32,24 @@ interface ReadLimits {
   readonly maxBytes: number;
   /** A child process that exits when the timeout expires. */
   readonly timer?: Child | undefined;
+}
+
+/**
+ * Takes a chunk's bytes up to the delimiter or the limit. Drops the delimiter, and returns the other bytes to `source`.
+ */
+function takeFromChunk(
+  source: ByteSource,
+  bytes: Uint8Array,
+  delimiterByte: number,
+  maxBytes: number,
+): { readonly taken: Uint8Array; readonly hasDelimiter: boolean } {
+  const allowedBytes = bytes.subarray(0, maxBytes);
+  const index = allowedBytes.indexOf(delimiterByte);
+  const hasDelimiter = index >= 0;
+  const taken = hasDelimiter ? bytes.subarray(0, index) : allowedBytes;
+  const used = hasDelimiter ? index + 1 : taken.length;
+  if (used < bytes.length) source.unread(bytes.subarray(used));
+  return { taken, hasDelimiter };
 }
 
 /** Reads up to the delimiter or the byte limit, and leaves the rest for other readers. */
@@ -55,19 +75,31 @@ export async function readUpTo(
       cancelRead();
       return finish(next === undefined ? shell.traps.status : TIMED_OUT);
     }
-    const { bytes } = next;
-    if (!bytes) return finish(1);
-    const allowedBytes = bytes.subarray(0, maxBytes - memory.size);
-    const index = allowedBytes.indexOf(delimiterByte);
-    const length = index < 0 ? allowedBytes.length : index;
-    const used = index < 0 ? length : index + 1;
-    if (used < bytes.length) source.unread(bytes.subarray(used));
-    chunks.push(bytes.subarray(0, length));
-    if (index >= 0) return finish(0);
-    memory.grow(length);
+    if (!next.bytes) return finish(1);
+
+    const { taken, hasDelimiter } = takeFromChunk(source, next.bytes, delimiterByte, maxBytes - memory.size);
+    chunks.push(taken);
+    if (hasDelimiter) return finish(0);
+    memory.grow(taken.length);
     if (memory.size > MAX_LINE_LENGTH) throw new OutOfMemory();
   }
   return finish(0);
+}
+
+const isBlankSeparator = (char: string, separators: string): boolean =>
+  separators.includes(char) && /[ \t\n]/.test(char);
+
+/** Returns the remainder of a line as one field, without unescaped trailing blanks. */
+function lastField(line: string, start: number, separators: string): string {
+  let end = line.length;
+  while (end > start && isBlankSeparator(line[end - 1], separators) && line[end - 2] !== "\0") end--;
+  const last = line.slice(start, end);
+  // If the remainder's only separator is its last character, drop that separator.
+  const hasLoneTrailingSeparator =
+    last !== "" &&
+    separators.includes(last.slice(-1)) &&
+    ![...last.slice(0, -1)].some((char) => separators.includes(char));
+  return hasLoneTrailingSeparator ? last.slice(0, -1) : last;
 }
 
 /**
@@ -75,11 +107,10 @@ export async function readUpTo(
  * backslash-escaped character.
  */
 function splitLine(line: string, count: number, separators: string): string[] {
-  const isBlank = (char: string): boolean => separators.includes(char) && /[ \t\n]/.test(char);
   const fields: string[] = [];
   let index = 0;
   const skipBlanks = (): void => {
-    while (index < line.length && isBlank(line[index])) index++;
+    while (index < line.length && isBlankSeparator(line[index], separators)) index++;
   };
   skipBlanks();
   while (index < line.length && fields.length < count - 1) {
@@ -92,27 +123,20 @@ function splitLine(line: string, count: number, separators: string): string[] {
       skipBlanks();
     }
   }
-  if (index < line.length) {
-    let end = line.length;
-    while (end > index && isBlank(line[end - 1]) && line[end - 2] !== "\0") end--;
-    const last = line.slice(index, end);
-    // If the remainder's only separator is its last character, drop that separator.
-    const hasLoneTrailingSeparator =
-      last !== "" &&
-      separators.includes(last.slice(-1)) &&
-      ![...last.slice(0, -1)].some((char) => separators.includes(char));
-    fields.push(hasLoneTrailingSeparator ? last.slice(0, -1) : last);
-  }
+  if (index < line.length) fields.push(lastField(line, index, separators));
   return fields.map((field) => field.replaceAll("\0", ""));
 }
 
-export const read: ShellBuiltin = async (shell, args) => {
+/** Parses the arguments of `read`. The operands, in `rest`, are variable names. Throws ShellError. */
+function parseReadOptions(shell: Shell, args: readonly string[]): CommandOptions {
   const { isDash, isBash } = shell;
+  // In dash, `read` has only -r and -p.
   if (isDash && args.slice(1).some((arg) => /^-[^rp]/.test(arg)))
     throw new ShellError(`Illegal option -${args.find((arg) => /^-[^rp]/.test(arg))?.[1]}`);
   const options = parseBuiltinOptions(shell, args, "+rsep:t:n:N:d:u:a:i:");
   if (isDash && options.rest.length === 0) throw new ShellError("arg count");
-  // Only bash also accepts array elements, such as `a[1]`.
+
+  // Only bash also accepts array elements, such as `a[1]`. The messages and exit codes are for dash, ash and bash.
   const invalidName =
     options.rest.find((name) => !isName(name) && !isBash) ??
     options.rest.find((name) => !/^[A-Za-z_]\w*(?:\[.*\])?$/.test(name));
@@ -125,58 +149,79 @@ export const read: ShellBuiltin = async (shell, args) => {
       ],
       [2, 1, 1],
     );
-  const descriptor = shell.process.descriptors.get(Number(options.value("u") ?? 0));
-  const { source, terminal } = descriptor ?? {};
-  if (!source) throw new ShellError(`${options.value("u") ?? 0}: Bad file descriptor`, 1);
-  if (terminal && options.has("p")) await shell.print(options.value("p") ?? "");
-  const seconds = options.value("t");
-  const timer =
-    seconds === undefined
-      ? undefined
-      : shell.fork(function* (subshell) {
-          yield subshell.process.sleep(Number(seconds) * 1000);
-          return 0;
-        });
-  const previousEcho = terminal?.echo;
-  if (terminal && options.has("s")) terminal.echo = false;
+  return options;
+}
+
+/** Starts a child process that exits after the given time. */
+function startTimer(shell: Shell, seconds: number): Child {
+  return shell.fork(function* (subshell) {
+    yield subshell.process.sleep(seconds * 1000);
+    return 0;
+  });
+}
+
+/**
+ * Reads a line and, without -r, its continuation lines. -d sets the delimiter. -n and -N limit the length, and -N also
+ * ignores the delimiter.
+ */
+async function readLogicalLine(
+  shell: Shell,
+  source: ByteSource,
+  options: CommandOptions,
+  timer: Child | undefined,
+): Promise<InputLine> {
   const delimiter = options.value("d");
   const delimiterByte = delimiter === undefined ? NEWLINE : (Buffer.from(delimiter)[0] ?? 0);
   const maxBytes = Number(options.value("N") ?? options.value("n") ?? Number.POSITIVE_INFINITY);
-  let line: InputLine = { text: "", status: 0 };
-  try {
-    for (let isContinued = true; isContinued; ) {
-      const next = await readUpTo(shell, source, {
-        delimiterByte: options.has("N") ? NO_DELIMITER : delimiterByte,
-        maxBytes,
-        timer,
-      });
-      line = { text: line.text + next.text, status: next.status };
-      // An unescaped trailing backslash continues the line.
-      isContinued =
-        !options.has("r") &&
-        next.status === 0 &&
-        /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) &&
-        delimiterByte === NEWLINE;
-      if (isContinued) line = { ...line, text: line.text.slice(0, -1) };
-    }
-  } finally {
-    timer?.signal("KILL");
-    if (terminal && previousEcho !== undefined) terminal.echo = previousEcho;
+  const limits = { delimiterByte: options.has("N") ? NO_DELIMITER : delimiterByte, maxBytes, timer };
+  const allowsContinuation = !options.has("r") && delimiterByte === NEWLINE;
+
+  let text = "";
+  for (;;) {
+    const next = await readUpTo(shell, source, limits);
+    text += next.text;
+    const isContinued = allowsContinuation && next.status === 0 && LINE_CONTINUATION.test(text);
+    if (!isContinued) return { text, status: next.status };
+    text = text.slice(0, -1);
   }
+}
+
+/** Assigns a line to the array of -a, to the named variables, or else to REPLY. */
+function assignLine(shell: Shell, options: CommandOptions, line: string): void {
   // Mark each escaped character with `\0`, so that `splitLine` does not split on it.
-  const text = options.has("r") ? line.text : line.text.replace(/\\(.)/gs, "\0$1");
+  const text = options.has("r") ? line : line.replace(/\\(.)/gs, "\0$1");
   const separators = shell.get("IFS") ?? " \t\n";
   const arrayName = options.value("a");
-  if (arrayName !== undefined)
-    shell.variables.setItems(
-      arrayName,
-      new Map(splitLine(text, Number.POSITIVE_INFINITY, separators).map((field, i) => [String(i), field])),
-    );
-  else if (options.rest.length === 0) shell.variables.set("REPLY", text.replaceAll("\0", ""));
+  if (arrayName !== undefined) {
+    const fields = splitLine(text, Number.POSITIVE_INFINITY, separators);
+    shell.variables.setItems(arrayName, new Map(fields.map((field, i) => [String(i), field])));
+  } else if (options.rest.length === 0) shell.variables.set("REPLY", text.replaceAll("\0", ""));
   else {
     const fields = options.has("N") ? [text.replaceAll("\0", "")] : splitLine(text, options.rest.length, separators);
     for (const [i, name] of options.rest.entries()) setElement(shell, name, fields[i] ?? "");
   }
+}
+
+export const read: ShellBuiltin = async (shell, args) => {
+  const options = parseReadOptions(shell, args);
+  const descriptor = shell.process.descriptors.get(Number(options.value("u") ?? 0));
+  const { source, terminal } = descriptor ?? {};
+  if (!source) throw new ShellError(`${options.value("u") ?? 0}: Bad file descriptor`, 1);
+  if (terminal && options.has("p")) await shell.print(options.value("p") ?? "");
+
+  const seconds = options.value("t");
+  const timer = seconds === undefined ? undefined : startTimer(shell, Number(seconds));
+  const previousEcho = terminal?.echo;
+  if (terminal && options.has("s")) terminal.echo = false;
+  let line: InputLine;
+  try {
+    line = await readLogicalLine(shell, source, options, timer);
+  } finally {
+    timer?.signal("KILL");
+    if (terminal && previousEcho !== undefined) terminal.echo = previousEcho;
+  }
+
+  assignLine(shell, options, line.text);
   return line.status;
 };
 

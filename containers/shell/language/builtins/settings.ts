@@ -18,6 +18,9 @@ export const LETTERS: Readonly<Record<string, Option>> = {
   x: "xtrace",
 };
 const OPTION_NAMES: readonly Option[] = [...Object.values(LETTERS), "pipefail", "vi"].sort() as Option[];
+/** Options of `set -o` that are accepted, but have no effect. */
+const IGNORED_OPTIONS =
+  /^(?:posix|emacs|nolog|debug|hashall|errtrace|functrace|braceexpand|interactive-comments|histexpand|history|physical|privileged)$/;
 
 /**
  * Applies options such as `-eu`, `+x` and `-o NAME`, starting at `args[from]`. In the result, `next` is the index of
@@ -37,24 +40,25 @@ export function setOptions(
     const isOn = word.startsWith("-");
     for (const letter of word.slice(1)) {
       if (callerFlags.includes(letter)) extraFlags += letter;
-      else if (letter === "o") {
-        const name = args[++next];
+      else if (letter !== "o") setOptionByLetter(shell, letter, isOn);
+      else {
+        next++;
+        const name = args[next];
         if (name !== undefined) setOption(shell, name, isOn);
         else extraFlags += "o";
-      } else if (letter === "H" && shell.isBash) setOption(shell, "histexpand", isOn);
-      else if (Object.hasOwn(LETTERS, letter)) toggleOption(shell, LETTERS[letter], isOn);
-      else
-        throw new ShellError(
-          [
-            `Illegal option ${word[0]}${letter}`,
-            `illegal option ${word[0]}${letter}`,
-            `${word[0]}${letter}: invalid option`,
-          ],
-          2,
-        );
+      }
     }
   }
   return { next, extraFlags };
+}
+
+function setOptionByLetter(shell: Shell, letter: string, isOn: boolean): void {
+  if (letter === "H" && shell.isBash) setOption(shell, "histexpand", isOn);
+  else if (Object.hasOwn(LETTERS, letter)) toggleOption(shell, LETTERS[letter], isOn);
+  else {
+    const flag = `${isOn ? "-" : "+"}${letter}`;
+    throw new ShellError([`Illegal option ${flag}`, `illegal option ${flag}`, `${flag}: invalid option`], 2);
+  }
 }
 
 function setOption(shell: Shell, name: string, isOn: boolean): void {
@@ -64,14 +68,7 @@ function setOption(shell: Shell, name: string, isOn: boolean): void {
     else shell.extras.delete(name);
     return;
   }
-  // Accept these options, but ignore them.
-  if (
-    !option &&
-    /^(?:posix|emacs|nolog|debug|hashall|errtrace|functrace|braceexpand|interactive-comments|histexpand|history|physical|privileged)$/.test(
-      name,
-    )
-  )
-    return;
+  if (!option && IGNORED_OPTIONS.test(name)) return;
   const sign = isOn ? "-" : "+";
   if (!option || (option === "pipefail" && shell.isDash))
     throw new ShellError(
@@ -94,16 +91,18 @@ export const set: ShellBuiltin = async (shell, args) => {
     await shell.process.stdout.write(variables.join(""));
     return 0;
   }
+
   let result: ReturnType<typeof setOptions>;
   try {
     // `-E` and `-h` are accepted and ignored.
     result = setOptions(shell, args, 1, "Eh");
   } catch (error) {
     // In ash, an invalid `set -o …` prints an error, but does not end the script.
-    if (!(error instanceof ShellError) || shell.dialect !== "ash" || !args.some((arg) => /^[-+]\w*o$/.test(arg)))
-      throw error;
-    return shell.reportError(error);
+    const isRecoverable = shell.dialect === "ash" && args.some((arg) => /^[-+]\w*o$/.test(arg));
+    if (error instanceof ShellError && isRecoverable) return shell.reportError(error);
+    throw error;
   }
+
   const { next, extraFlags } = result;
   if (extraFlags.includes("o"))
     await shell.process.stdout.write(
@@ -132,67 +131,115 @@ export const shift: ShellBuiltin = (shell, args) => {
   return 0;
 };
 
+/** The position of `getopts` in the arguments that it parses. The shell keeps the position between calls. */
+class GetoptsCursor {
+  /** OPTIND, the 1-based number of the current argument. */
+  private index: number;
+  /** The position of the next letter in the current argument, for bundled options such as `-abc`. */
+  private offset: number;
+
+  constructor(
+    private readonly shell: Shell,
+    private readonly words: readonly string[],
+  ) {
+    const saved = shell.getoptsPosition;
+    this.index = Number(shell.get("OPTIND") ?? 1);
+    this.offset = saved.index === this.index ? saved.offset : 1;
+  }
+
+  private get word(): string {
+    return this.words[this.index - 1] ?? "";
+  }
+
+  /** Takes the next option letter. Returns undefined at the end of the options. */
+  takeLetter(): string | undefined {
+    if (this.offset > 1) this.advanceIfWordDone();
+    const { word } = this;
+    if (word === "--") {
+      this.advance();
+      return undefined;
+    }
+    if (!/^-./.test(word)) {
+      this.offset = 1;
+      return undefined;
+    }
+    return word[this.offset++];
+  }
+
+  /** Takes an option's value, which is the rest of the current argument, or else the next argument. */
+  takeValue(): string | undefined {
+    const attachedValue = this.word.slice(this.offset);
+    this.advance();
+    if (attachedValue !== "") return attachedValue;
+    const nextWord = this.words[this.index - 1];
+    this.advance();
+    return nextWord;
+  }
+
+  advanceIfWordDone(): void {
+    if (this.offset >= this.word.length) this.advance();
+  }
+
+  private advance(): void {
+    this.index++;
+    this.offset = 1;
+  }
+
+  save(): void {
+    const { shell, index, offset } = this;
+    shell.variables.set("OPTIND", String(index));
+    shell.getoptsPosition = { index, offset };
+  }
+}
+
+const illegalOptionMessage = (shell: Shell, letter: string): string =>
+  shell.isBash ? `${shell.name}: illegal option -- ${letter}\n` : `Illegal option -${letter}\n`;
+
+const missingValueMessage = (shell: Shell, letter: string): string =>
+  shell.isBash ? `${shell.name}: option requires an argument -- ${letter}\n` : `No arg for -${letter} option\n`;
+
 /**
- * Parses one option per call. `index` is OPTIND, the 1-based number of the current argument. `offset` is the position
- * of the next letter in that argument, for bundled options such as `-abc`.
+ * Parses one option per call. In the option string, a leading colon silences errors, and a colon after a letter means
+ * that the option takes a value.
  */
 export const getopts: ShellBuiltin = async (shell, args) => {
   const [, optionSpec, name, ...explicitArgs] = args;
   if (name === undefined) throw new ShellError("usage: getopts optstring var [arg]");
-  const words = explicitArgs.length > 0 ? explicitArgs : shell.positional;
-  let index = Number(shell.get("OPTIND") ?? 1);
-  const scanPosition = shell.getoptsPosition;
-  let offset = scanPosition.index === index ? scanPosition.offset : 1;
+  const cursor = new GetoptsCursor(shell, explicitArgs.length > 0 ? explicitArgs : shell.positional);
   const finish = (letter: string, code: number): number => {
     shell.variables.set(name, letter);
-    shell.variables.set("OPTIND", String(index));
-    shell.getoptsPosition = { index, offset };
+    cursor.save();
     return code;
   };
-  let word = words[index - 1];
-  if (offset >= (word?.length ?? 0) && offset > 1) {
-    offset = 1;
-    word = words[index++];
-  }
-  if (word === undefined || !/^-./.test(word) || word === "--") {
-    if (word === "--") index++;
+
+  const letter = cursor.takeLetter();
+  if (letter === undefined) {
     shell.variables.unset("OPTARG");
-    offset = 1;
     return finish("?", 1);
   }
-  const letter = word[offset++];
-  const specIndex = letter === ":" ? -1 : optionSpec.indexOf(letter);
+
   const isQuiet = optionSpec.startsWith(":");
-  const advanceIfWordDone = (): void => {
-    if (offset < word.length) return;
-    index++;
-    offset = 1;
-  };
-  if (specIndex < 0) {
-    advanceIfWordDone();
+  if (letter === ":" || !optionSpec.includes(letter)) {
+    cursor.advanceIfWordDone();
     if (isQuiet) shell.variables.set("OPTARG", letter);
-    else
-      await shell.print(shell.isBash ? `${shell.name}: illegal option -- ${letter}\n` : `Illegal option -${letter}\n`);
+    else await shell.print(illegalOptionMessage(shell, letter));
     return finish("?", 0);
   }
-  if (optionSpec[specIndex + 1] !== ":") {
-    advanceIfWordDone();
+
+  const takesValue = optionSpec[optionSpec.indexOf(letter) + 1] === ":";
+  if (!takesValue) {
+    cursor.advanceIfWordDone();
     shell.variables.unset("OPTARG");
     return finish(letter, 0);
   }
-  // The option's value is the rest of this argument, or else the next argument.
-  const value = offset < word.length ? word.slice(offset) : words[index++];
-  index++;
-  offset = 1;
+
+  const value = cursor.takeValue();
   if (value !== undefined) {
     shell.variables.set("OPTARG", value);
     return finish(letter, 0);
   }
   if (isQuiet) shell.variables.set("OPTARG", letter);
-  else
-    await shell.print(
-      shell.isBash ? `${shell.name}: option requires an argument -- ${letter}\n` : `No arg for -${letter} option\n`,
-    );
+  else await shell.print(missingValueMessage(shell, letter));
   return finish(isQuiet ? ":" : "?", 0);
 };
 

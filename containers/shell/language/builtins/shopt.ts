@@ -28,31 +28,31 @@ function setShopt(shell: Shell, name: string, newState: boolean): void {
   else shell.extras.add(name);
 }
 
-/** `shopt`: bash's options. */
-export const shopt: ShellBuiltin = async (shell, args) => {
+interface ShoptArguments {
+  /** The leading flags, joined into one string. */
+  readonly flags: string;
+  readonly names: readonly string[];
+  /** True for `-s`, and false for `-u`. Without either flag, options are only shown. */
+  readonly newState?: boolean;
+}
+
+function parseArguments(args: readonly string[]): ShoptArguments {
   const firstNameIndex = args.findIndex((arg, i) => i > 0 && !/^-./.test(arg));
   const flags = args.slice(1, firstNameIndex < 0 ? undefined : firstNameIndex).join("");
   const names = firstNameIndex < 0 ? [] : args.slice(firstNameIndex);
-  // `-s` enables and `-u` disables; without either, options are only shown. `-o` selects the options of `set -o`.
-  const newState = flags.includes("s") ? true : flags.includes("u") ? false : undefined;
-  if (flags.includes("o") && newState !== undefined) {
-    for (const name of names) setOptions(shell, [newState ? "-o" : "+o", name], 0);
-    return 0;
-  }
+  if (flags.includes("s")) return { flags, names, newState: true };
+  if (flags.includes("u")) return { flags, names, newState: false };
+  return { flags, names };
+}
+
+/**
+ * Prints the named options, or else lists the options. `-p` prints them as commands, and `-q` prints nothing. Returns 0
+ * if all named options are on.
+ */
+async function showOptions(shell: Shell, { flags, names, newState }: ShoptArguments): Promise<number> {
   const isEnabled = (name: string): boolean =>
     flags.includes("o") ? shell.options.has(name as never) : isShoptOn(shell, name);
-  let status = 0;
-  for (const name of flags.includes("o") ? [] : names) {
-    if (KNOWN.has(name)) continue;
-    if (UNSIMULATED.test(name)) throw unsimulatedError(`shopt ${name}`);
-    await shell.reportError(new ShellError(`${name}: invalid shell option name`));
-    status = 1;
-  }
   const validNames = names.filter((name) => KNOWN.has(name) || flags.includes("o"));
-  if (newState !== undefined && names.length > 0) {
-    for (const name of validNames) setShopt(shell, name, newState);
-    return status;
-  }
   const visibleNames =
     names.length > 0
       ? validNames
@@ -62,5 +62,31 @@ export const shopt: ShellBuiltin = async (shell, args) => {
       ? `shopt ${isEnabled(name) ? "-s" : "-u"} ${name}\n`
       : `${name.padEnd(15)}\t${isEnabled(name) ? "on" : "off"}\n`;
   if (!flags.includes("q")) await shell.process.stdout.write(visibleNames.map(formatOption).join(""));
-  return status || (names.every(isEnabled) ? 0 : 1);
+  return names.every(isEnabled) ? 0 : 1;
+}
+
+/** `shopt`: bash's options. */
+export const shopt: ShellBuiltin = async (shell, args) => {
+  const parsed = parseArguments(args);
+  const { flags, names, newState } = parsed;
+  // `-o` selects the options of `set -o`.
+  if (flags.includes("o")) {
+    if (newState === undefined) return showOptions(shell, parsed);
+    for (const name of names) setOptions(shell, [newState ? "-o" : "+o", name], 0);
+    return 0;
+  }
+
+  const unknownNames = names.filter((name) => !KNOWN.has(name));
+  for (const name of unknownNames) {
+    if (UNSIMULATED.test(name)) throw unsimulatedError(`shopt ${name}`);
+    await shell.reportError(new ShellError(`${name}: invalid shell option name`));
+  }
+  const status = unknownNames.length > 0 ? 1 : 0;
+
+  if (newState !== undefined && names.length > 0) {
+    for (const name of names.filter((name) => KNOWN.has(name))) setShopt(shell, name, newState);
+    return status;
+  }
+  const showStatus = await showOptions(shell, parsed);
+  return status || showStatus;
 };

@@ -10,6 +10,9 @@ import type { Shell } from "../shell.js";
 import { isName, keysOf, type Variable } from "../variables.js";
 import type { ShellBuiltin } from "./index.js";
 
+/** Matches an array element such as `a[1]`, and captures the name and the subscript. */
+const ARRAY_ELEMENT = /^(\w+)\[(.*)\]$/s;
+
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Parses `x`, `x=1` or `x+=1`. Throws ShellError. */
@@ -34,6 +37,28 @@ function applyAssignment(shell: Shell, word: string): string {
   return name;
 }
 
+/** Formats the `=value` part of a declaration. It is empty for a variable without a value. */
+function formatInitializer({ isBash }: Shell, variable: Variable): string {
+  const { items, value, hasKeys } = variable;
+  if (items) {
+    const entries = keysOf(variable).map((key) => `[${key}]="${items.get(key)}"`);
+    return `=(${entries.join(" ")}${hasKeys && entries.length > 0 ? " " : ""})`;
+  }
+  if (value === undefined) return "";
+  return isBash ? `="${value.replace(/["\\$`]/g, "\\$&")}"` : `=${quoted(value)}`;
+}
+
+/** Formats a variable's attributes as flags of `declare`, such as `-rx`, or as `--` if it has none. */
+function formatAttributes({ items, hasKeys, isNumber, isReadOnly, isExported }: Variable): string {
+  let letters = "";
+  if (hasKeys) letters += "A";
+  else if (items) letters += "a";
+  if (isNumber) letters += "i";
+  if (isReadOnly) letters += "r";
+  if (isExported) letters += "x";
+  return `-${letters || "-"}`;
+}
+
 /** Prints the selected variables, each as a command that would recreate it. */
 async function printVariables(
   shell: Shell,
@@ -44,22 +69,8 @@ async function printVariables(
   for (const name of shell.variables.names()) {
     const variable = shell.variables.find(name);
     if (!variable || !isSelected(variable)) continue;
-    const { isReadOnly, isExported, isNumber, hasKeys } = variable;
-    const items = keysOf(variable).map((key) => `[${key}]="${variable.items?.get(key)}"`);
-    const quoteValue = (value: string): string =>
-      shell.isBash ? `"${value.replace(/["\\$`]/g, "\\$&")}"` : quoted(value);
-    let value: string;
-    if (variable.items) value = `=(${items.join(" ")}${hasKeys && items.length > 0 ? " " : ""})`;
-    else if (variable.value === undefined) value = "";
-    else value = `=${quoteValue(variable.value)}`;
-    const indexedLetter = variable.items ? "a" : "";
-    const letters = [
-      hasKeys ? "A" : indexedLetter,
-      isNumber ? "i" : "",
-      isReadOnly ? "r" : "",
-      isExported ? "x" : "",
-    ].join("");
-    text += `${shell.isBash ? `declare -${letters || "-"}` : command} ${name}${value}\n`;
+    const prefix = shell.isBash ? `declare ${formatAttributes(variable)}` : command;
+    text += `${prefix} ${name}${formatInitializer(shell, variable)}\n`;
   }
   await shell.process.stdout.write(text);
   return 0;
@@ -105,22 +116,32 @@ export const readonly: ShellBuiltin = async (shell, args) => {
 
 /** Sets a variable, or an element of an array: `a[1]`. */
 export function setElement(shell: Shell, target: string, value: string): void {
-  const [, name, index] = /^(\w+)\[(.*)\]$/s.exec(target) ?? [];
+  const [, name, index] = ARRAY_ELEMENT.exec(target) ?? [];
   if (name === undefined) shell.variables.set(target, value);
   else shell.variables.setItem(name, resolveSubscript(shell, name, index), value);
+}
+
+function unsetElement(shell: Shell, name: string, index: string): void {
+  const items = shell.variables.find(name)?.items;
+  if (index === "@" || index === "*") items?.clear();
+  else items?.delete(resolveSubscript(shell, name, index));
+}
+
+/** Unsets a function with `-f`, and a variable with `-v`. Without either flag, a variable takes precedence. */
+function unsetName(shell: Shell, name: string, letters: string): void {
+  // Called only to throw for an invalid name.
+  if (!letters.includes("f") && !shell.isBash) parseAssignment(name);
+  const isFunction = letters.includes("f") || (!shell.variables.find(name) && !letters.includes("v"));
+  if (isFunction) shell.functions.delete(name);
+  else shell.variables.unset(name);
 }
 
 export const unset: ShellBuiltin = (shell, args) => {
   const { letters, words } = splitFlags(args);
   for (const word of words) {
-    const [, name, index] = /^(\w+)\[(.*)\]$/s.exec(word) ?? [];
-    // Called only to throw for an invalid name.
-    if (name === undefined && !letters.includes("f") && !shell.isBash) parseAssignment(word);
-    if (name !== undefined && (index === "@" || index === "*")) shell.variables.find(name)?.items?.clear();
-    else if (name !== undefined) shell.variables.find(name)?.items?.delete(resolveSubscript(shell, name, index));
-    else if (letters.includes("f") || (!shell.variables.find(word) && !letters.includes("v")))
-      shell.functions.delete(word);
-    else shell.variables.unset(word);
+    const [, arrayName, index] = ARRAY_ELEMENT.exec(word) ?? [];
+    if (arrayName === undefined) unsetName(shell, word, letters);
+    else unsetElement(shell, arrayName, index);
   }
   return 0;
 };
@@ -180,6 +201,43 @@ async function printDeclarations(
   return status;
 }
 
+/** A flag of `declare`. `-x` turns an attribute on, and `+x` turns it off. */
+interface DeclareFlag {
+  readonly letter: string;
+  readonly isOn: boolean;
+}
+
+function parseDeclareFlags(shell: Shell, flagArgs: readonly string[]): DeclareFlag[] {
+  const flags = flagArgs.flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));
+  const invalid = flags.find(
+    ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !NON_ATTRIBUTE_FLAGS.includes(letter) && letter !== "-",
+  );
+  if (invalid && shell.isBash) throw new ShellError(`-${invalid.letter}: invalid option`, 2);
+  return flags;
+}
+
+/** Declares the variable in `word`, such as `x` or `x=1`, with the attributes that the flags select. */
+function declareVariable(shell: Shell, command: string, word: string, flags: readonly DeclareFlag[]): void {
+  const hasFlag = (letter: string): boolean => flags.some((flag) => flag.letter === letter);
+  const { name, value } = parseAssignment(word);
+  if (shell.functionDepth > 0 && !hasFlag("g"))
+    shell.variables.makeLocal(name, command === "local" && value === undefined && shell.isDash);
+  if (hasFlag("n") && value) {
+    shell.variables.setReference(name, value);
+    return;
+  }
+
+  const variable = shell.variables.getWritable(name);
+  for (const { letter, isOn } of flags) {
+    if (Object.hasOwn(ATTRIBUTES, letter)) ATTRIBUTES[letter](variable, isOn);
+  }
+  applyAssignment(shell, word);
+  for (const { letter, isOn } of flags) {
+    if (letter === "x") shell.variables.export(name, isOn);
+  }
+  if (hasFlag("r")) variable.isReadOnly = true;
+}
+
 /** Implements `declare`, `typeset` and `local`. */
 export const declare: ShellBuiltin = async (shell, args) => {
   const [command] = args;
@@ -187,32 +245,13 @@ export const declare: ShellBuiltin = async (shell, args) => {
   const { letters, words } = shell.isBash ? splitFlags(args) : { letters: "", words: args.slice(1) };
   if (command === "local" && shell.functionDepth === 0)
     throw new ShellError(["not in a function", "not in a function", "can only be used in a function"]);
-  // `-x` turns an attribute on, and `+x` turns it off.
-  const flags = args
-    .slice(1, args.length - words.length)
-    .flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));
-  const invalid = flags.find(
-    ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !NON_ATTRIBUTE_FLAGS.includes(letter) && letter !== "-",
-  );
-  if (invalid && shell.isBash) throw new ShellError(`-${invalid.letter}: invalid option`, 2);
+  const flags = parseDeclareFlags(shell, args.slice(1, args.length - words.length));
+
   if (/[fF]/.test(letters)) return printFunctions(shell, words, !letters.includes("F"));
   if (words.length === 0 && command === "local") return 0;
   if (words.length === 0 || letters.includes("p"))
     return printDeclarations(shell, words, createAttributeFilter(letters));
-  for (const word of words) {
-    const { name, value } = parseAssignment(word);
-    if (shell.functionDepth > 0 && !letters.includes("g"))
-      shell.variables.makeLocal(name, command === "local" && value === undefined && shell.isDash);
-    if (letters.includes("n") && value) {
-      shell.variables.setReference(name, value);
-      continue;
-    }
-    const variable = shell.variables.getWritable(name);
-    for (const { letter, isOn } of flags) if (Object.hasOwn(ATTRIBUTES, letter)) ATTRIBUTES[letter](variable, isOn);
-    applyAssignment(shell, word);
-    for (const { letter, isOn } of flags) if (letter === "x") shell.variables.export(name, isOn);
-    if (letters.includes("r")) variable.isReadOnly = true;
-  }
+  for (const word of words) declareVariable(shell, command, word, flags);
   return 0;
 };
 

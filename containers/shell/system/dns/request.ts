@@ -28,20 +28,27 @@ export interface LookupRequest {
   readonly types: readonly RecordType[];
 }
 
+/** Options that are accepted, but have no effect. */
+const IGNORED_OPTIONS = /^-+(?:(?:timeout|retry|r|class)=.*|norecurse|search|p(?:ort)?=53)$/;
+
+/** Parses a comma-separated list of record types. Throws UsageError. */
+function parseQueryTypes(value: string): RecordType[] {
+  const names = value.toUpperCase().split(",");
+  return names.map((type) => {
+    if (!Object.hasOwn(TYPES, type)) throw new UsageError(`invalid query type "${value}"`);
+    return type as RecordType;
+  });
+}
+
 /** Parses nslookup's arguments. Only the query type (`-type=srv`, `-q=a,aaaa`) has an effect. Throws UsageError. */
 export function readRequest(args: readonly string[]): LookupRequest {
-  const types: RecordType[] = [];
+  let types: readonly RecordType[] = [];
   const words: string[] = [];
   for (const word of args.slice(1)) {
     const [, key, value = ""] = /^-{1,2}(\w+)(?:=(.*))?$/.exec(word) ?? [];
     if (key === undefined) words.push(word);
-    else if (/^(t|type|q|query|querytype)$/.test(key))
-      for (const type of value.toUpperCase().split(",")) {
-        if (!Object.hasOwn(TYPES, type)) throw new UsageError(`invalid query type "${value}"`);
-        types.push(type as RecordType);
-      }
-    else if (!/^-+(?:(?:timeout|retry|r|class)=.*|norecurse|search|p(?:ort)?=53)$/.test(word))
-      throw new UsageError(unsimulatedOrUnknown(`option ${word}`));
+    else if (/^(t|type|q|query|querytype)$/.test(key)) types = types.concat(parseQueryTypes(value));
+    else if (!IGNORED_OPTIONS.test(word)) throw new UsageError(unsimulatedOrUnknown(`option ${word}`));
   }
   const [name, server] = words;
   if (name === undefined) throw new UsageError(notSimulatedMessage("the interactive mode"));
@@ -57,8 +64,9 @@ export async function serverFor(process: Process, server: string | undefined): P
   const { servers } = resolverConfig(process.files);
   if (server === undefined) return servers[0];
   const addresses = await resolveAddresses(process, server);
-  for (const address of addresses)
+  for (const address of addresses) {
     if (servers.includes(address) || (await process.until(process.machine.network.isPodServer(address))))
       return address;
+  }
   return undefined;
 }

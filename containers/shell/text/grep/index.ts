@@ -18,11 +18,119 @@ function createLineSelector({ patterns, has }: GrepSearch): (line: string) => bo
   return has("v") ? (line) => !matches(line) : matches;
 }
 
+/** The state that the scans of all files share. */
+interface GrepProgress {
+  /** Whether the search has succeeded, which gives exit code 0. */
+  isFound: boolean;
+  /** Whether a selected line has been printed. The first group of lines has no separator before it. */
+  hasPrinted: boolean;
+}
+
+/** Counts the selected lines of one file, and prints them with their context unless an option suppresses that. */
+class GrepFileScan {
+  private readonly beforeContext: BeforeContext;
+  private lineNumber = 0;
+  private matchCount = 0;
+  private afterContextLeft = 0;
+  private lastPrintedLine = 0;
+
+  constructor(
+    private readonly process: Process,
+    private readonly search: GrepSearch,
+    private readonly formatter: GrepFormatter,
+    private readonly out: BufferedOutput,
+    private readonly progress: GrepProgress,
+  ) {
+    this.beforeContext = new BeforeContext(process, search.before);
+  }
+
+  /** Scans the file, and returns the number of selected lines. */
+  async run(input: ProgramInput): Promise<number> {
+    for await (const { lines } of lineBatches(this.process, input, this.formatter.terminator)) {
+      const isDone = await this.scanBatch(lines);
+      if (isDone) break;
+      await this.out.flush();
+    }
+    this.beforeContext.clear();
+    return this.matchCount;
+  }
+
+  /** Returns true if the rest of the file is not needed. */
+  private async scanBatch(lines: readonly string[]): Promise<boolean> {
+    const { has, max } = this.search;
+    const isSelected = createLineSelector(this.search);
+    const stopsAtFirstMatch = has("q") || has("l") || has("L");
+    const showsOnlyCount = has("c");
+    const showsOnlyMatches = has("o");
+
+    for (const line of lines) {
+      await this.process.turn();
+      this.lineNumber++;
+      if (this.matchCount < max && isSelected(line)) {
+        this.recordMatch();
+        if (stopsAtFirstMatch) return true;
+        if (showsOnlyCount) continue;
+        if (showsOnlyMatches) {
+          await this.printMatchingParts(line);
+          continue;
+        }
+        await this.printSelectedLine(line);
+      } else if (this.afterContextLeft > 0) {
+        this.afterContextLeft--;
+        this.lastPrintedLine = this.lineNumber;
+        await this.out.add(this.formatter.contextLine(this.lineNumber, line));
+      } else {
+        this.keepAsContext(line);
+      }
+      if (this.hasReachedLimit()) return true;
+    }
+    return false;
+  }
+
+  /** Whether the lines that `-m` allows, and their trailing context, have all been read. */
+  private hasReachedLimit(): boolean {
+    return this.matchCount >= this.search.max && this.afterContextLeft === 0;
+  }
+
+  /** Keeps a line if a later match may need it as leading context. */
+  private keepAsContext(line: string): void {
+    const { before, max } = this.search;
+    if (this.matchCount < max && before > 0) this.beforeContext.add(line);
+  }
+
+  private recordMatch(): void {
+    this.matchCount++;
+    // With `-L`, success means a file without a match, which `printSummary` checks.
+    if (!this.search.has("L")) this.progress.isFound = true;
+  }
+
+  private async printMatchingParts(line: string): Promise<void> {
+    for (const text of this.formatter.onlyMatches(this.lineNumber, line)) await this.out.add(text);
+  }
+
+  /** Prints a selected line, preceded by a group separator and context lines where they apply. */
+  private async printSelectedLine(line: string): Promise<void> {
+    const { formatter, beforeContext, lineNumber, progress } = this;
+    const { before, after } = this.search;
+    const showsContext = before > 0 || after > 0;
+    const groupStart = lineNumber - beforeContext.lines.length;
+    const hasSkippedLines = groupStart > this.lastPrintedLine + 1;
+    if (showsContext && progress.hasPrinted && hasSkippedLines) await this.out.add(formatter.groupSeparator());
+    for (let i = 0; i < beforeContext.lines.length; i++)
+      await this.out.add(formatter.contextLine(groupStart + i, beforeContext.lines[i]));
+    beforeContext.clear();
+
+    await this.out.add(formatter.selectedLine(lineNumber, line));
+    progress.hasPrinted = true;
+    this.afterContextLeft = after;
+    this.lastPrintedLine = lineNumber;
+  }
+}
+
 class Grep {
-  isFound = false;
-  hasFailed = false;
+  private readonly progress: GrepProgress = { isFound: false, hasPrinted: false };
+  private hasFailed = false;
   private readonly out: BufferedOutput;
-  private hasPrinted = false;
 
   constructor(
     private readonly process: Process,
@@ -34,38 +142,33 @@ class Grep {
 
   /** Whether the result is known, so that the search can stop. */
   get canStop(): boolean {
-    return this.isFound && this.search.has("q");
+    return this.progress.isFound && this.search.has("q");
+  }
+
+  get exitCode(): number {
+    // With `-q`, a match outweighs errors.
+    if (this.canStop) return 0;
+    if (this.hasFailed) return 2;
+    return this.progress.isFound ? 0 : 1;
   }
 
   /** Searches a file, or a folder recursively. The path "" is the working directory, whose files get no `./` prefix. */
   async searchPath(path: string, depth = 0): Promise<void> {
-    const { has, includesFile, entersFolder } = this.search;
+    const { has } = this.search;
     const { files } = this.process;
     let input: ReturnType<typeof openInput> | undefined;
     try {
-      if (path !== "-" && files.kind(path || ".") === "directory") {
-        if (!has("r") && !has("R")) {
-          // busybox ignores the folder without a message
-          if (!isGnu(files)) return;
-          this.hasFailed = true;
-          if (!has("s")) await printError(this.process, `${path}: ${new SystemError("EISDIR").message}`);
-          return;
-        }
-        if (depth > MAX_DEPTH) throw new SystemError("ELOOP");
-        for (const name of files.names(path || ".")) {
-          const childPath = path === "" ? name : `${path.replace(/\/+$/, "")}/${name}`;
-          const { kind } = files.lstat(childPath);
-          const isFolder = (kind === "link" ? files.kind(childPath) : kind) === "directory";
-          // Without -R, GNU follows no symlinks, and busybox only those to files.
-          if (kind === "link" && !has("R") && (isFolder || isGnu(files))) continue;
-          if (isFolder ? entersFolder(name) : includesFile(name) && files.kind(childPath) === "file")
-            await this.searchPath(childPath, depth + 1);
-          if (this.canStop) return;
-        }
-        return;
+      const isFolder = path !== "-" && files.kind(path || ".") === "directory";
+      if (!isFolder) {
+        input = openInput(this.process, path);
+        await this.searchFile(input, path === "-" ? STDIN : path);
+      } else if (has("r") || has("R")) {
+        await this.searchFolder(path, depth);
+      } else if (isGnu(files)) {
+        // Only GNU reports the folder. Busybox ignores it without a message.
+        this.hasFailed = true;
+        if (!has("s")) await printError(this.process, `${path}: ${new SystemError("EISDIR").message}`);
       }
-      input = openInput(this.process, path);
-      await this.searchFile(input, path === "-" ? STDIN : path);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       this.hasFailed = true;
@@ -75,64 +178,32 @@ class Grep {
     }
   }
 
+  private async searchFolder(path: string, depth: number): Promise<void> {
+    if (depth > MAX_DEPTH) throw new SystemError("ELOOP");
+    for (const name of this.process.files.names(path || ".")) {
+      const childPath = path === "" ? name : `${path.replace(/\/+$/, "")}/${name}`;
+      if (this.shouldSearch(childPath, name)) await this.searchPath(childPath, depth + 1);
+      if (this.canStop) return;
+    }
+  }
+
+  /** Whether a recursive search includes an entry of a folder. */
+  private shouldSearch(path: string, name: string): boolean {
+    const { has, includesFile, entersFolder } = this.search;
+    const { files } = this.process;
+    const { kind } = files.lstat(path);
+    const isFolder = (kind === "link" ? files.kind(path) : kind) === "directory";
+    // Without -R, GNU follows no symlinks, and busybox only those to files.
+    if (kind === "link" && !has("R") && (isFolder || isGnu(files))) return false;
+    return isFolder ? entersFolder(name) : includesFile(name) && files.kind(path) === "file";
+  }
+
   /** Prints a file's selected lines with their context, or only its match count (`-c`) or name (`-l`, `-L`). */
   private async searchFile(input: ProgramInput, path: string): Promise<void> {
     const formatter = new GrepFormatter(this.search, path, this.showsFileNames);
-    const matchCount = await this.scanLines(input, formatter);
+    const matchCount = await new GrepFileScan(this.process, this.search, formatter, this.out, this.progress).run(input);
     await this.printSummary(matchCount, formatter);
     await this.out.flush();
-  }
-
-  /** Counts the selected lines, and prints them with their context unless an option suppresses that. */
-  private async scanLines(input: ProgramInput, formatter: GrepFormatter): Promise<number> {
-    const { has, before, after, max } = this.search;
-    const isSelected = createLineSelector(this.search);
-    const stopsAtFirstMatch = has("q") || has("l") || has("L");
-    const showsOnlyCount = has("c");
-    const showsOnlyMatches = has("o");
-    const showsContext = before > 0 || after > 0;
-    const beforeContext = new BeforeContext(this.process, before);
-    let lineNumber = 0;
-    let matchCount = 0;
-    let afterContextLeft = 0;
-    let lastPrintedLine = 0;
-    reading: for await (const { lines } of lineBatches(this.process, input, formatter.terminator)) {
-      for (const line of lines) {
-        await this.process.turn();
-        lineNumber++;
-        if (matchCount < max && isSelected(line)) {
-          matchCount++;
-          // With `-L`, success means a file without a match, which `printSummary` checks.
-          if (!has("L")) this.isFound = true;
-          if (stopsAtFirstMatch) break reading;
-          if (showsOnlyCount) continue;
-          if (showsOnlyMatches) {
-            for (const text of formatter.onlyMatches(lineNumber, line)) await this.out.add(text);
-            continue;
-          }
-          const groupStart = lineNumber - beforeContext.lines.length;
-          const hasSkippedLines = groupStart > lastPrintedLine + 1;
-          if (showsContext && this.hasPrinted && hasSkippedLines) await this.out.add(formatter.groupSeparator());
-          for (let i = 0; i < beforeContext.lines.length; i++)
-            await this.out.add(formatter.contextLine(groupStart + i, beforeContext.lines[i]));
-          beforeContext.clear();
-          await this.out.add(formatter.selectedLine(lineNumber, line));
-          this.hasPrinted = true;
-          afterContextLeft = after;
-          lastPrintedLine = lineNumber;
-        } else if (afterContextLeft > 0) {
-          afterContextLeft--;
-          lastPrintedLine = lineNumber;
-          await this.out.add(formatter.contextLine(lineNumber, line));
-        } else if (matchCount < max && before > 0) {
-          beforeContext.add(line);
-        }
-        if (matchCount >= max && afterContextLeft === 0) break reading;
-      }
-      await this.out.flush();
-    }
-    beforeContext.clear();
-    return matchCount;
   }
 
   /** Prints the file's name (`-l`, `-L`) or its match count (`-c`), if requested. */
@@ -143,7 +214,7 @@ class Grep {
       const isListed = has("l") ? matchCount > 0 : matchCount === 0;
       if (!isListed) return;
       await this.out.add(formatter.fileName());
-      this.isFound = true;
+      this.progress.isFound = true;
     } else if (has("c")) {
       await this.out.add(formatter.count(matchCount));
     }
@@ -154,13 +225,11 @@ export const grep: Program = withErrorExitCode(2, async (process) => {
   const search = await readSearch(process, commandName(process));
   const isRecursive = search.has("r") || search.has("R");
   const paths = search.paths.length > 0 ? search.paths : [isRecursive ? "" : "-"];
-  const searcher = new Grep(
-    process,
-    search,
-    search.has("H") || ((paths.length > 1 || isRecursive) && !search.has("h")),
-  );
-  for (const path of paths) if (!searcher.canStop) await searcher.searchPath(path);
-  if (search.has("q") && searcher.isFound) return 0;
-  if (searcher.hasFailed) return 2;
-  return searcher.isFound ? 0 : 1;
+  const showsFileNames = search.has("H") || ((paths.length > 1 || isRecursive) && !search.has("h"));
+  const searcher = new Grep(process, search, showsFileNames);
+  for (const path of paths) {
+    if (searcher.canStop) break;
+    await searcher.searchPath(path);
+  }
+  return searcher.exitCode;
 });

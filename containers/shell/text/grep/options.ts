@@ -1,5 +1,5 @@
 import type { Process } from "../../../program.js";
-import { readOptions, UsageError } from "../../options.js";
+import { type CommandOptions, readOptions, UsageError } from "../../options.js";
 import { isGnu } from "../../users.js";
 import { readProgram, toBinaryString } from "../bytes.js";
 import { parseCount } from "../numbers.js";
@@ -19,6 +19,7 @@ export interface GrepSearch {
   readonly colours: GrepColours;
   /** Whether a file found by a recursive search passes `--include` and `--exclude`. */
   includesFile(name: string): boolean;
+  /** Whether a folder found by a recursive search passes `--exclude-dir`. */
   entersFolder(name: string): boolean;
 }
 
@@ -41,6 +42,7 @@ function translatePcre(source: string): string {
   if (/\(\?(?!:)|\\[KbBGQAZz1-9]|[*+?}][?+]/.test(source))
     throw new UsageError("support for the -P option is not compiled into this --disable-perl-regexp binary");
   const classes: Readonly<Record<string, string>> = { d: "0-9", w: "[:alnum:]_", s: "[:space:]" };
+  // Expand `\d`, `\w` and `\s` inside bracket expressions first, because there they need no brackets of their own.
   return source
     .replace(
       /\[(\^?)((?:\\.|[^\]\\])*)\]/g,
@@ -58,17 +60,24 @@ const OPTIONS = `
   --exclude-dir: yI
 `;
 
+/** Returns what a match must cover completely: the line's text (`-x`) or a word (`-w`). */
+function requiredExtent(options: CommandOptions): "text" | "word" | undefined {
+  if (options.has("x")) return "text";
+  return options.has("w") ? "word" : undefined;
+}
+
 /** Parses the command line. Throws UsageError or RegexError, or SystemError if a pattern file (`-f`) cannot be read. */
 export async function readSearch(process: Process, name: string): Promise<GrepSearch> {
   // `-2` means `-C 2`
   const args = process.args.map((word, i) => (i > 0 ? word.replace(/^-(\d+)$/, "-C$1") : word));
   const options = readOptions(args, `${OPTIONS} ${isGnu(process.files) ? "P,perl-regexp" : ""}`);
   const { lines: sources, words: paths } = await readProgram(process, options, "no pattern");
+
   const isFixedString = options.has("F") || name === "fgrep";
   const syntax = {
     extended: isFixedString || options.has("P") || options.has("E") || name === "egrep",
     ignoreCase: options.has("i") || options.has("y"),
-    whole: options.has("x") ? ("text" as const) : options.has("w") ? ("word" as const) : undefined,
+    whole: requiredExtent(options),
   };
   const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
   const context = (letter: string): number => parseCount(options.value(letter) ?? options.value("C") ?? "0");

@@ -20,6 +20,10 @@ interface LocatedValue {
   readonly path?: JqPath;
 }
 
+type JqResults = Generator<LocatedValue>;
+type JqNodeOf<Kind extends JqFilter["kind"]> = Extract<JqFilter, { kind: Kind }>;
+type JqTwoOperandNode = Extract<JqFilter, { left: JqFilter; right: JqFilter }>;
+
 /** A function or filter argument, together with the scope that it was defined in. */
 interface Closure {
   readonly parameters: readonly string[];
@@ -69,126 +73,162 @@ export class JqEvaluator {
     }
   }
 
-  private *run(node: JqFilter, scope: JqScope | undefined, input: LocatedValue): Generator<LocatedValue> {
+  private countStep(): void {
     if (++this.steps > MAX_STEPS) throw new JqError("the filter takes too long");
+  }
+
+  /** Starts to evaluate a node. This method is not a generator itself, so that it adds no stack frame per level. */
+  private run(node: JqFilter, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    this.countStep();
     switch (node.kind) {
       case "identity":
-        yield input;
-        return;
+        return single(input);
       case "literal":
-        yield { value: node.value };
-        return;
+        return single({ value: node.value });
       case "string":
-        return yield* this.interpolate(node, scope, input);
+        return this.interpolate(node, scope, input);
       case "format":
-        yield { value: format(node.name, input.value) };
-        return;
+        return single({ value: format(node.name, input.value) });
       case "index":
-        for (const container of this.run(node.operand, scope, input))
-          for (const { value: key } of this.run(node.index, scope, withoutPath(input))) yield childAt(container, key);
-        return;
+        return this.index(node, scope, input);
       case "slice":
-        for (const container of this.run(node.operand, scope, input))
-          for (const to of node.to ? this.run(node.to, scope, withoutPath(input)) : [NULL])
-            for (const from of node.from ? this.run(node.from, scope, withoutPath(input)) : [NULL])
-              yield childAt(container, sliceKey(from.value, to.value));
-        return;
+        return this.slice(node, scope, input);
       case "each":
-        for (const container of this.run(node.operand, scope, input)) {
-          if (isArray(container.value)) for (let i = 0; i < container.value.length; i++) yield childAt(container, i);
-          else if (isObject(container.value)) for (const key of container.value.keys()) yield childAt(container, key);
-          else
-            throw new JqError(
-              `Cannot iterate over ${container.value === null ? "null" : describeValue(container.value)}`,
-            );
-        }
-        return;
+        return this.iterate(node, scope, input);
       case "array":
-        yield { value: node.operand ? this.collect(node.operand, scope, input) : [] };
-        return;
+        return single({ value: node.operand ? this.collect(node.operand, scope, input) : [] });
       case "object":
-        return yield* this.buildObject(node, scope, input);
+        return this.buildObject(node, scope, input);
       case "pipe":
-        for (const item of this.run(node.left, scope, input)) yield* this.run(node.right, scope, item);
-        return;
+        return this.pipe(node, scope, input);
       case "comma":
-        yield* this.run(node.left, scope, input);
-        return yield* this.run(node.right, scope, input);
+        return this.concatenate(node, scope, input);
       case "and":
       case "or":
-        for (const { value: left } of this.run(node.left, scope, withoutPath(input))) {
-          // Short-circuit: the right side is not evaluated if the left side determines the result.
-          if (node.kind === "or" && isTrue(left)) yield { value: true };
-          else if (node.kind === "and" && !isTrue(left)) yield { value: false };
-          else
-            for (const { value: right } of this.run(node.right, scope, withoutPath(input)))
-              yield { value: isTrue(right) };
-        }
-        return;
+        return this.applyLogical(node, scope, input);
       case "otherwise":
-        return yield* this.alternative(node.left, node.right, scope, input);
+        return this.alternative(node.left, node.right, scope, input);
       case "binary":
-        for (const { value: right } of this.run(node.right, scope, withoutPath(input)))
-          for (const { value: left } of this.run(node.left, scope, withoutPath(input)))
-            yield { value: RELATIONS[node.operator]?.(compare(left, right)) ?? calculate(node.operator, left, right) };
-        return;
+        return this.applyBinary(node, scope, input);
       case "minus":
-        for (const { value } of this.run(node.operand, scope, withoutPath(input))) {
-          if (typeof value !== "number") throw new JqError(`${describeValue(value)} cannot be negated`);
-          yield { value: -value };
-        }
-        return;
+        return this.negate(node, scope, input);
       case "update":
-        return yield* this.update(node, scope, input);
+        return this.update(node, scope, input);
       case "if":
-        for (const { value } of this.run(node.condition, scope, withoutPath(input))) {
-          const chosen = isTrue(value) ? node.whenTrue : node.whenFalse;
-          if (chosen) yield* this.run(chosen, scope, input);
-          else yield input;
-        }
-        return;
+        return this.branch(node, scope, input);
       case "try":
-        try {
-          yield* this.run(node.body, scope, input);
-        } catch (error) {
-          if (!(error instanceof JqError)) throw error;
-          if (node.caught) yield* this.run(node.caught, scope, { value: error.value });
-        }
-        return;
+        return this.tryCatch(node, scope, input);
       case "bind":
-        for (const { value } of this.run(node.source, scope, withoutPath(input)))
-          for (const inner of this.bind(node.pattern, value, scope)) yield* this.run(node.body, inner, input);
-        return;
+        return this.runWithBindings(node, scope, input);
       case "reduce":
+        return this.reduce(node, scope, input);
       case "foreach":
-        return yield* this.fold(node, scope, input);
-      case "define": {
-        const { name, parameters, body } = node.definition;
-        return yield* this.run(
-          node.body,
-          { name: `${name}/${parameters.length}`, value: { parameters, body, scope: undefined }, next: scope },
-          input,
-        );
-      }
+        return this.foreach(node, scope, input);
+      case "define":
+        return this.run(node.body, withFunction(scope, node.definition), input);
       case "variable":
-        yield { value: this.lookUpVariable(node.name, scope) };
-        return;
+        return single({ value: this.lookUpVariable(node.name, scope) });
       case "call":
-        return yield* this.call(node.name, node.args, scope, input);
-      case "label": {
-        const label = Symbol(node.name);
-        try {
-          yield* this.run(node.body, { name: `*${node.name}`, value: label, next: scope }, input);
-        } catch (error) {
-          if (!(error instanceof Break) || error.label !== label) throw error;
-        }
-        return;
-      }
+        return this.call(node.name, node.args, scope, input);
+      case "label":
+        return this.runWithLabel(node, scope, input);
       case "break": {
         const found = lookUp(scope, `*${node.name}`);
         if (!found) throw new FilterError(`$*label-${node.name} is not defined`);
         throw new Break(found.value as symbol);
       }
+    }
+  }
+
+  private *index(node: JqNodeOf<"index">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const container of this.run(node.operand, scope, input)) {
+      for (const { value: key } of this.run(node.index, scope, withoutPath(input))) yield childAt(container, key);
+    }
+  }
+
+  private *slice(node: JqNodeOf<"slice">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const container of this.run(node.operand, scope, input)) {
+      for (const to of node.to ? this.run(node.to, scope, withoutPath(input)) : [NULL]) {
+        for (const from of node.from ? this.run(node.from, scope, withoutPath(input)) : [NULL])
+          yield childAt(container, sliceKey(from.value, to.value));
+      }
+    }
+  }
+
+  /** Evaluates `.[]`. */
+  private *iterate(node: JqNodeOf<"each">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const container of this.run(node.operand, scope, input)) {
+      const { value } = container;
+      if (!isArray(value) && !isObject(value))
+        throw new JqError(`Cannot iterate over ${value === null ? "null" : describeValue(value)}`);
+      for (const key of value.keys()) yield childAt(container, key);
+    }
+  }
+
+  private *pipe(node: JqTwoOperandNode, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const item of this.run(node.left, scope, input)) yield* this.run(node.right, scope, item);
+  }
+
+  private *concatenate(node: JqTwoOperandNode, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    yield* this.run(node.left, scope, input);
+    yield* this.run(node.right, scope, input);
+  }
+
+  private *applyLogical(node: JqTwoOperandNode, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const { value: left } of this.run(node.left, scope, withoutPath(input))) {
+      // Short-circuit: the right side is not evaluated if the left side determines the result.
+      if (node.kind === "or" && isTrue(left)) yield { value: true };
+      else if (node.kind === "and" && !isTrue(left)) yield { value: false };
+      else {
+        for (const { value: right } of this.run(node.right, scope, withoutPath(input))) yield { value: isTrue(right) };
+      }
+    }
+  }
+
+  private *applyBinary(node: JqNodeOf<"binary">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const { value: right } of this.run(node.right, scope, withoutPath(input))) {
+      for (const { value: left } of this.run(node.left, scope, withoutPath(input)))
+        yield { value: RELATIONS[node.operator]?.(compare(left, right)) ?? calculate(node.operator, left, right) };
+    }
+  }
+
+  private *negate(node: JqNodeOf<"minus">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const { value } of this.run(node.operand, scope, withoutPath(input))) {
+      if (typeof value !== "number") throw new JqError(`${describeValue(value)} cannot be negated`);
+      yield { value: -value };
+    }
+  }
+
+  private *branch(node: JqNodeOf<"if">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const { value } of this.run(node.condition, scope, withoutPath(input))) {
+      const chosen = isTrue(value) ? node.whenTrue : node.whenFalse;
+      if (chosen) yield* this.run(chosen, scope, input);
+      else yield input;
+    }
+  }
+
+  private *tryCatch(node: JqNodeOf<"try">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    try {
+      yield* this.run(node.body, scope, input);
+    } catch (error) {
+      if (!(error instanceof JqError)) throw error;
+      if (node.caught) yield* this.run(node.caught, scope, { value: error.value });
+    }
+  }
+
+  /** Evaluates `source as $pattern | body`. */
+  private *runWithBindings(node: JqNodeOf<"bind">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const { value } of this.run(node.source, scope, withoutPath(input))) {
+      for (const inner of this.bind(node.pattern, value, scope)) yield* this.run(node.body, inner, input);
+    }
+  }
+
+  private *runWithLabel(node: JqNodeOf<"label">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    const label = Symbol(node.name);
+    try {
+      yield* this.run(node.body, { name: `*${node.name}`, value: label, next: scope }, input);
+    } catch (error) {
+      if (!(error instanceof Break) || error.label !== label) throw error;
     }
   }
 
@@ -199,10 +239,10 @@ export class JqEvaluator {
   }
 
   private *interpolate(
-    { parts, format: name }: Extract<JqFilter, { kind: "string" }>,
+    { parts, format: name }: JqNodeOf<"string">,
     scope: JqScope | undefined,
     input: LocatedValue,
-  ): Generator<LocatedValue> {
+  ): JqResults {
     const filters = parts.filter((part) => typeof part !== "string");
     for (const values of this.cartesianProduct(filters, scope, input)) {
       const remainingValues = [...values];
@@ -214,11 +254,7 @@ export class JqEvaluator {
     }
   }
 
-  private *buildObject(
-    { entries }: Extract<JqFilter, { kind: "object" }>,
-    scope: JqScope | undefined,
-    input: LocatedValue,
-  ): Generator<LocatedValue> {
+  private *buildObject({ entries }: JqNodeOf<"object">, scope: JqScope | undefined, input: LocatedValue): JqResults {
     const filters = entries.flatMap(({ key, value }) => [key, value]);
     for (const values of this.cartesianProduct(filters, scope, input)) {
       const object = new Map<string, JqJson>();
@@ -248,19 +284,14 @@ export class JqEvaluator {
    * Evaluates `a // b`. Yields the results of `a` that are neither null nor false, or the results of `b` if there are
    * none.
    */
-  private *alternative(
-    left: JqFilter,
-    right: JqFilter,
-    scope: JqScope | undefined,
-    input: LocatedValue,
-  ): Generator<LocatedValue> {
+  private *alternative(left: JqFilter, right: JqFilter, scope: JqScope | undefined, input: LocatedValue): JqResults {
     let isFound = false;
     try {
-      for (const item of this.run(left, scope, input))
-        if (isTrue(item.value)) {
-          isFound = true;
-          yield item;
-        }
+      for (const item of this.run(left, scope, input)) {
+        if (!isTrue(item.value)) continue;
+        isFound = true;
+        yield item;
+      }
     } catch (error) {
       if (!(error instanceof JqError)) throw error;
     }
@@ -285,10 +316,10 @@ export class JqEvaluator {
    * is no result. The other operators run `right` on the whole input.
    */
   private *update(
-    { operator, left, right }: Extract<JqFilter, { kind: "update" }>,
+    { operator, left, right }: JqNodeOf<"update">,
     scope: JqScope | undefined,
     { value: input }: LocatedValue,
-  ): Generator<LocatedValue> {
+  ): JqResults {
     const paths = this.collectPaths(left, scope, input);
     if (operator === "|=") {
       let result = input;
@@ -349,26 +380,44 @@ export class JqEvaluator {
     }
   }
 
-  /** Evaluates `reduce`, which yields the final state, or `foreach`, which yields after every step. */
-  private *fold(
-    node: Extract<JqFilter, { kind: "reduce" | "foreach" }>,
+  /**
+   * Yields the scope of each step of `reduce` or `foreach`, in which the pattern is bound to a result of the source.
+   */
+  private *stepScopes(
+    node: JqNodeOf<"reduce" | "foreach">,
     scope: JqScope | undefined,
     input: LocatedValue,
-  ): Generator<LocatedValue> {
+  ): Generator<JqScope | undefined> {
+    for (const { value } of this.run(node.source, scope, withoutPath(input)))
+      yield* this.bind(node.pattern, value, scope);
+  }
+
+  /**
+   * Evaluates `reduce`, which yields the final state. A step's last result is the new state, or null if it has none.
+   */
+  private *reduce(node: JqNodeOf<"reduce">, scope: JqScope | undefined, input: LocatedValue): JqResults {
     for (const { value: first } of this.run(node.init, scope, withoutPath(input))) {
       let state: JqJson = first;
-      for (const { value } of this.run(node.source, scope, withoutPath(input)))
-        for (const inner of this.bind(node.pattern, value, scope)) {
-          let stepHadNoResult = true;
-          for (const next of this.run(node.step, inner, { value: state })) {
-            state = next.value;
-            stepHadNoResult = false;
-            if (node.kind === "foreach")
-              yield* node.extract ? this.run(node.extract, inner, { value: state }) : [{ value: state }];
-          }
-          if (stepHadNoResult && node.kind === "reduce") state = null;
+      for (const inner of this.stepScopes(node, scope, input)) {
+        let lastResult: JqJson = null;
+        for (const { value } of this.run(node.step, inner, { value: state })) lastResult = value;
+        state = lastResult;
+      }
+      yield { value: state };
+    }
+  }
+
+  /** Evaluates `foreach`, which yields after every step. */
+  private *foreach(node: JqNodeOf<"foreach">, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const { value: first } of this.run(node.init, scope, withoutPath(input))) {
+      let state: JqJson = first;
+      for (const inner of this.stepScopes(node, scope, input)) {
+        for (const next of this.run(node.step, inner, { value: state })) {
+          state = next.value;
+          if (node.extract) yield* this.run(node.extract, inner, { value: state });
+          else yield { value: state };
         }
-      if (node.kind === "reduce") yield { value: state };
+      }
     }
   }
 
@@ -380,46 +429,44 @@ export class JqEvaluator {
   }
 
   /** Calls a function. The lookup order is: the scope, the prelude, the special cases below, and `BUILTINS`. */
-  private *call(
-    name: string,
-    args: readonly JqFilter[],
-    scope: JqScope | undefined,
-    input: LocatedValue,
-  ): Generator<LocatedValue> {
+  private *call(name: string, args: readonly JqFilter[], scope: JqScope | undefined, input: LocatedValue): JqResults {
     const key = `${name}/${args.length}`;
     const found = lookUp(scope, key);
     if (found && isClosure(found.value)) return yield* this.apply(found.value, found, args, scope, input);
     const definition: JqDefinition | undefined = prelude(key);
     if (definition) return yield* this.apply({ ...definition, scope: undefined }, undefined, args, scope, input);
+
     if (key === "empty/0") return;
     if (key === "path/1") {
       for (const path of this.collectPaths(args[0], scope, input.value)) yield { value: path };
       return;
     }
-    if (key === "getpath/1") {
-      for (const { value: path } of this.run(args[0], scope, withoutPath(input)))
-        yield {
-          value: getPath(input.value, path as JqPath),
-          ...(input.path && { path: [...input.path, ...(path as JqPath)] }),
-        };
-      return;
-    }
-    if (key === "range/2") {
-      for (const { value: from } of this.run(args[0], scope, withoutPath(input)))
-        for (const { value: to } of this.run(args[1], scope, withoutPath(input))) {
-          if (typeof from !== "number" || typeof to !== "number") throw new JqError("Range bounds must be numeric");
-          for (let i = from; i < to; i++) {
-            if (++this.steps > MAX_STEPS) throw new JqError("the filter takes too long");
-            yield { value: i };
-          }
-        }
-      return;
-    }
+    if (key === "getpath/1") return yield* this.followPaths(args[0], scope, input);
+    if (key === "range/2") return yield* this.range(args[0], args[1], scope, input);
+
     const builtin = BUILTINS[key];
     if (!builtin) throw new FilterError(unsimulatedOrUnknown(key));
     // The arguments are reversed so that the last one is the outermost loop of the Cartesian product.
     for (const values of this.cartesianProduct(args.toReversed(), scope, input))
       yield { value: builtin.call(this, input.value, ...values.toReversed()) };
+  }
+
+  private *followPaths(paths: JqFilter, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const { value: path } of this.run(paths, scope, withoutPath(input)))
+      yield {
+        value: getPath(input.value, path as JqPath),
+        ...(input.path && { path: [...input.path, ...(path as JqPath)] }),
+      };
+  }
+
+  private *range(start: JqFilter, end: JqFilter, scope: JqScope | undefined, input: LocatedValue): JqResults {
+    for (const [from, to] of this.cartesianProduct([start, end], scope, input)) {
+      if (typeof from !== "number" || typeof to !== "number") throw new JqError("Range bounds must be numeric");
+      for (let i = from; i < to; i++) {
+        this.countStep();
+        yield { value: i };
+      }
+    }
   }
 
   /**
@@ -432,19 +479,20 @@ export class JqEvaluator {
     args: readonly JqFilter[],
     scope: JqScope | undefined,
     input: LocatedValue,
-  ): Generator<LocatedValue> {
+  ): JqResults {
     // Scoping is lexical. A function runs in the scope of its definition, which includes the function itself. A filter
     // argument runs in the scope that it captured from the caller.
     let inner: JqScope | undefined = parameters.length === 0 && closureScope ? closureScope : definitionScope;
-    const valueParameters = parameters.flatMap((parameter, i) =>
-      parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],
-    );
     for (const [i, parameter] of parameters.entries())
       inner = {
         name: `${parameter.replace("$", "")}/0`,
         value: { parameters: [], body: args[i], scope: scope ?? EMPTY_SCOPE },
         next: inner,
       };
+
+    const valueParameters = parameters.flatMap((parameter, i) =>
+      parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],
+    );
     const filters = valueParameters.map(({ filter }) => filter);
     for (const values of this.cartesianProduct(filters, scope, input)) {
       const bound = values.reduce<JqScope | undefined>(
@@ -462,6 +510,14 @@ const NULL: LocatedValue = { value: null };
  * that no scope was captured.
  */
 const EMPTY_SCOPE: JqScope = { name: "", value: null, next: undefined };
+
+function* single(result: LocatedValue): JqResults {
+  yield result;
+}
+
+function withFunction(scope: JqScope | undefined, { name, parameters, body }: JqDefinition): JqScope {
+  return { name: `${name}/${parameters.length}`, value: { parameters, body, scope: undefined }, next: scope };
+}
 
 /** Drops a value's path, for subexpressions that do not need path tracking. */
 const withoutPath = (item: LocatedValue): LocatedValue => (item.path ? { value: item.value } : item);

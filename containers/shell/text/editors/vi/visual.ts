@@ -12,26 +12,29 @@ import { ViError, type ViSession, type ViSteps } from "./session.js";
 
 /** The operator that each key runs in visual mode. `D`, `X`, `Y`, `C`, `S` and `R` apply it to whole lines. */
 const OPERATORS: Readonly<Record<string, string>> = {
-  ...{
-    d: "d",
-    x: "d",
-    delete: "d",
-    D: "d",
-    X: "d",
-    y: "y",
-    Y: "y",
-    c: "c",
-    s: "c",
-    C: "c",
-    S: "c",
-    R: "c",
-    ">": ">",
-    "<": "<",
-    "~": "g~",
-    u: "gu",
-    U: "gU",
-  },
+  d: "d",
+  x: "d",
+  delete: "d",
+  D: "d",
+  X: "d",
+  y: "y",
+  Y: "y",
+  c: "c",
+  s: "c",
+  C: "c",
+  S: "c",
+  R: "c",
+  ">": ">",
+  "<": "<",
+  "~": "g~",
+  u: "gu",
+  U: "gU",
 };
+
+const MODE_BY_KEY: ReadonlyMap<string, "VISUAL" | "VISUAL LINE"> = new Map([
+  ["v", "VISUAL"],
+  ["V", "VISUAL LINE"],
+]);
 
 /** The selected range. After `$`, it includes the line break. */
 export function selectedRange(vi: ViSession): ViRange | undefined {
@@ -72,12 +75,29 @@ function pasteOverSelection(vi: ViSession, range: ViRange, name: string | undefi
   const needsOwnLines = register.isLinewise && !isLinewise;
   const end = vi.buffer.replace(from, to, needsOwnLines ? `\n${register.text}\n` : register.text);
   if (register.isLinewise) vi.cursor = vi.firstNonBlank(from.line + (needsOwnLines ? 1 : 0));
-  else
-    vi.cursor =
-      isLinewise || end.line > from.line ? from : { line: end.line, column: Math.max(from.column, end.column - 1) };
+  else if (isLinewise || end.line > from.line) vi.cursor = from;
+  else vi.cursor = { line: end.line, column: Math.max(from.column, end.column - 1) };
 }
 
-/** Applies a key to the selection. Returns undefined if it is not a selection command. */
+function lastCharacterOf(vi: ViSession, { to }: ViRange): ViRange["to"] {
+  return { line: to.line, column: previousCharIndex(vi.lines[to.line], to.column) };
+}
+
+/** Returns to normal mode, and records the selection in the marks `<` and `>`. */
+function leaveVisualMode(vi: ViSession, range: ViRange): void {
+  const from = range.from;
+  const to = lastCharacterOf(vi, range);
+  vi.marks.set("<", from);
+  vi.marks.set(">", to);
+  vi.mode = "";
+  if (!vi.anchor || !isBefore(vi.cursor, vi.anchor)) vi.cursor = from;
+  vi.anchor = undefined;
+}
+
+/**
+ * Applies a key to the selection, and returns whether the text changed. Returns undefined if the key is not a selection
+ * command.
+ */
 function* applyToSelection(
   vi: ViSession,
   key: string,
@@ -87,20 +107,12 @@ function* applyToSelection(
   const range = selectedRange(vi);
   if (!range) return undefined;
   // A selection that includes a line break, as after `$`, ends in column 0 of the next line. Do not count that line.
-  const lastLine =
-    range.to.line - (!range.isLinewise && range.to.column === 0 && range.to.line > range.from.line ? 1 : 0);
-  const leaveVisualMode = (): void => {
-    const from = range.from;
-    const to = { line: range.to.line, column: previousCharIndex(vi.lines[range.to.line], range.to.column) };
-    vi.marks.set("<", from);
-    vi.marks.set(">", to);
-    vi.mode = "";
-    if (!vi.anchor || !isBefore(vi.cursor, vi.anchor)) vi.cursor = from;
-    vi.anchor = undefined;
-  };
+  const endsWithLineBreak = !range.isLinewise && range.to.column === 0 && range.to.line > range.from.line;
+  const lastLine = endsWithLineBreak ? range.to.line - 1 : range.to.line;
+
   if (Object.hasOwn(OPERATORS, key)) {
     const forcesLinewise = /^[DXYCSR<>]$/.test(key);
-    leaveVisualMode();
+    leaveVisualMode(vi, range);
     return yield* operate(
       vi,
       OPERATORS[key],
@@ -110,22 +122,22 @@ function* applyToSelection(
     );
   }
   if (key === "J") {
-    leaveVisualMode();
+    leaveVisualMode(vi, range);
     return joinLines(vi, range.from.line, Math.max(2, lastLine - range.from.line + 1));
   }
   if (key === "r") {
     const { name } = yield;
     if ([...name].length === 1) replaceEach(vi, range, name);
-    leaveVisualMode();
+    leaveVisualMode(vi, range);
     return true;
   }
   if (key === "p" || key === "P") {
-    leaveVisualMode();
+    leaveVisualMode(vi, range);
     pasteOverSelection(vi, range, register);
     return true;
   }
   if (key !== ":") return undefined;
-  leaveVisualMode();
+  leaveVisualMode(vi, range);
   yield* readCommandLine(vi, "'<,'>");
   return false;
 }
@@ -141,39 +153,47 @@ function* readMotionOrShowError(vi: ViSession, key: string, count: number | unde
   }
 }
 
+/** Reads a command's key, with its count and a register prefix such as `"a`. Each `yield` waits for a key. */
+function* readCommand(): ViSteps<{ readonly key: string; readonly count?: number; readonly register?: string }> {
+  const command = yield* readCount(yield);
+  if (command.key !== '"') return command;
+  const register = (yield).name;
+  const { key, count } = yield* readCount(yield);
+  return { key, count, register };
+}
+
+/** Reads the rest of a text object such as `iw` or `ap`, and selects that object. */
+function* selectObject(vi: ViSession, key: "i" | "a"): ViSteps<void> {
+  const textObject = objectAt(vi, key === "a", (yield).name);
+  if (!textObject) return;
+  vi.anchor = textObject.from;
+  vi.cursor = lastCharacterOf(vi, textObject);
+  if (textObject.isLinewise) vi.mode = "VISUAL LINE";
+}
+
+/** Applies the motion that starts with `key`. Only `$` can move the cursor onto the line break. */
+function* moveCursor(vi: ViSession, key: string, count: number | undefined): ViSteps<void> {
+  const motion = yield* readMotionOrShowError(vi, key, count);
+  if (!motion) return;
+  const { to } = motion;
+  vi.cursor = key === "$" ? { line: to.line, column: vi.lines[to.line].length } : vi.clampToCharacter(to);
+}
+
 /** Runs visual mode, and returns whether the text changed. */
 export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSteps<boolean> {
   vi.mode = mode;
   vi.anchor = vi.cursor;
   for (;;) {
-    let register: string | undefined;
-    let { key, count } = yield* readCount(yield);
-    if (key === '"') {
-      register = (yield).name;
-      ({ key, count } = yield* readCount(yield));
-    }
-    const requestedMode = key === "v" ? "VISUAL" : key === "V" ? "VISUAL LINE" : undefined;
+    const { key, count, register } = yield* readCommand();
+    const requestedMode = MODE_BY_KEY.get(key);
     if (key === "escape" || key === "^C" || requestedMode === vi.mode) break;
     if (requestedMode) vi.mode = requestedMode;
     else if (key === "o") [vi.anchor, vi.cursor] = [vi.cursor, vi.anchor];
-    else if (key === "i" || key === "a") {
-      const textObject = objectAt(vi, key === "a", (yield).name);
-      if (!textObject) continue;
-      vi.anchor = textObject.from;
-      vi.cursor = {
-        line: textObject.to.line,
-        column: previousCharIndex(vi.lines[textObject.to.line], textObject.to.column),
-      };
-      if (textObject.isLinewise) vi.mode = "VISUAL LINE";
-    } else {
+    else if (key === "i" || key === "a") yield* selectObject(vi, key);
+    else {
       const changed = yield* applyToSelection(vi, key, count, register);
       if (changed !== undefined) return changed;
-      const motion = yield* readMotionOrShowError(vi, key, count);
-      if (motion)
-        vi.cursor =
-          key === "$"
-            ? { line: motion.to.line, column: vi.lines[motion.to.line].length }
-            : vi.clampToCharacter(motion.to);
+      yield* moveCursor(vi, key, count);
     }
   }
   vi.mode = "";
