@@ -7,7 +7,7 @@ import { buildEnvironment } from "./environment.js";
 import { validateMount, validateSubPath } from "./mounts.js";
 import { takeStartSnapshot } from "./start.js";
 
-const NONE: ReadonlyMap<string, string> = new Map();
+const NO_VARIABLES: ReadonlyMap<string, string> = new Map();
 
 /** Returns an error message if a `fileKeyRef` cannot be resolved. `value` is undefined if the file is missing. */
 function validateFileKey(pod: Pod, ref: FileKeySelector, value: EnvFileValue | undefined): string | undefined {
@@ -36,7 +36,7 @@ export function validateContainerStart(pod: Pod, container: Container, podEnv: P
     if (fault !== undefined) return fault;
   }
 
-  const variables = needsEnvironment ? buildEnvironment(start) : NONE;
+  const variables = needsEnvironment ? buildEnvironment(start) : NO_VARIABLES;
   for (const mount of volumeMounts) {
     const fault = validateMount(mount, variables) ?? validateSubPath(start, mount, variables);
     if (fault !== undefined) return fault;
