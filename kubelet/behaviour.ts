@@ -97,6 +97,16 @@ export const neverPulled = (image: string): Pull => ({
   message: `Container image "${image}" is not present with pull policy of Never`,
 });
 
+function pullFromRegistry(reference: ImageReference, isPresent: boolean): Pull {
+  const missingPart = findMissingPart(reference);
+  // A missing registry is not an error if the node already has the image. The image may be a user-supplied program,
+  // which can have any name.
+  if (missingPart === undefined || (missingPart === "registry" && isPresent)) return { ok: true };
+  if (missingPart === "registry") return { ok: false, message: describeMissingRegistry(reference) };
+  if (missingPart === "tag") return { ok: false, message: describeMissingTag(fullName(reference)) };
+  return { ok: false, message: describeMissingRepository(fullName(reference)) };
+}
+
 interface ImageRecord {
   readonly image: string;
   /** The parsed reference, or the error message for an invalid name. */
@@ -129,18 +139,7 @@ export function createImageBehaviour(images: ImageChoice): Behaviour {
       }
       if (images === "any" || (isPresent && !pullsAlways(image, imagePullPolicy))) return { ok: true };
       if (imagePullPolicy === "Never") return neverPulled(image);
-      const missingPart = findMissingPart(reference);
-      // A missing registry is not an error if the node already has the image. The image may be a user-supplied program,
-      // which can have any name.
-      if (missingPart === undefined || (missingPart === "registry" && isPresent)) return { ok: true };
-      if (missingPart === "registry") return { ok: false, message: describeMissingRegistry(reference) };
-      return {
-        ok: false,
-        message:
-          missingPart === "tag"
-            ? describeMissingTag(fullName(reference))
-            : describeMissingRepository(fullName(reference)),
-      };
+      return pullFromRegistry(reference, isPresent);
     },
     predict(pod, container, role) {
       if (images !== "any")

@@ -54,9 +54,15 @@ function predictExit([code = "0"]: readonly string[]): ScriptOutcome {
 
 function predictServer(name: string, args: readonly string[]): ScriptOutcome {
   if (args.some((word) => INFO_OPTIONS.test(word))) return DONE;
-  return SERVERS.has(name) || args.some((word) => FOREGROUND_ARGUMENTS[name].test(word))
-    ? { ...FOREVER, isServer: true }
-    : UNKNOWN;
+  const staysInForeground = SERVERS.has(name) || args.some((word) => FOREGROUND_ARGUMENTS[name].test(word));
+  return staysInForeground ? { ...FOREVER, isServer: true } : UNKNOWN;
+}
+
+function predictWrapper(name: "env" | "exec", args: readonly string[]): ScriptOutcome {
+  if (args.some(isWrapper)) return UNKNOWN;
+  if (args.length === 0) return DONE;
+  const outcome = predict(args);
+  return name === "exec" ? { ...outcome, exits: true } : outcome;
 }
 
 /** Predicts a single command without a shell around it. */
@@ -66,20 +72,18 @@ function predict(argv: readonly string[]): ScriptOutcome {
   if (start < 0) return DONE;
   const [program = "", ...args] = argv.slice(start);
   const name = basename(program);
+
   if (SHELLS.has(name)) return predictShell(args, name === "bash");
   if (INSTANT_COMMANDS.has(name)) return DONE;
   if (SERVERS.has(name) || Object.hasOwn(FOREGROUND_ARGUMENTS, name)) return predictServer(name, args);
   switch (name) {
     case "env":
-      if (args.some(isWrapper)) return UNKNOWN;
-      return args.length > 0 ? predict(args) : DONE;
+    case "exec":
+      return predictWrapper(name, args);
     case "false":
       return FAILED;
     case "exit":
       return predictExit(args);
-    case "exec":
-      if (args.some(isWrapper)) return UNKNOWN;
-      return args.length > 0 ? { ...predict(args), exits: true } : DONE;
     case "sleep":
       return predictSleep(args);
     case "tail":

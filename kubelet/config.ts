@@ -14,6 +14,8 @@ export type ConfigKind = "ConfigMap" | "Secret";
 export type Lookup = (kind: ConfigKind, name: string) => ConfigObject | undefined;
 
 const RESOURCE_NAME = { ConfigMap: "configmap", Secret: "secret" } as const;
+const notFoundMessage = (kind: ConfigKind, name: string | undefined): string =>
+  `${RESOURCE_NAME[kind]} "${name}" not found`;
 const hasKey = (object: ConfigObject, key: string): boolean =>
   object.data?.[key] !== undefined || object.binaryData?.[key] !== undefined;
 
@@ -26,42 +28,80 @@ const validateContainerName = ({ spec }: Pod, name: string | undefined): string 
   return !name || containers.some((container) => container.name === name) ? undefined : `container ${name} not found`;
 };
 
+function validateEnvSource(
+  lookup: Lookup,
+  kind: ConfigKind,
+  ref: core.ConfigMapEnvSource | core.SecretEnvSource | undefined,
+): string | undefined {
+  if (!ref || ref.optional) return undefined;
+  return lookup(kind, ref.name ?? "") ? undefined : notFoundMessage(kind, ref.name);
+}
+
+function validateKeySelector(
+  pod: Pod,
+  lookup: Lookup,
+  kind: ConfigKind,
+  ref: core.ConfigMapKeySelector | core.SecretKeySelector | undefined,
+): string | undefined {
+  if (!ref || ref.optional) return undefined;
+  const object = lookup(kind, ref.name ?? "");
+  if (!object) return notFoundMessage(kind, ref.name);
+  return object.data?.[ref.key ?? ""] !== undefined
+    ? undefined
+    : `couldn't find key ${ref.key} in ${kind} ${pod.metadata.namespace}/${ref.name}`;
+}
+
 /**
  * Returns an error message if a container's environment needs an object or key that does not exist. Source:
  * kubelet_pods.go GenerateRunContainerOptions, makeEnvironmentVariables.
  */
 export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: Lookup): string | undefined {
   const { env = [], envFrom = [] } = container;
-  const checkObject = (
-    kind: ConfigKind,
-    ref: core.ConfigMapEnvSource | core.SecretEnvSource | undefined,
-  ): string | undefined =>
-    ref && !ref.optional && !lookup(kind, ref.name ?? "")
-      ? `${RESOURCE_NAME[kind]} "${ref.name}" not found`
-      : undefined;
-  const checkKey = (
-    kind: ConfigKind,
-    ref: core.ConfigMapKeySelector | core.SecretKeySelector | undefined,
-  ): string | undefined => {
-    if (!ref || ref.optional) return undefined;
-    const object = lookup(kind, ref.name ?? "");
-    if (!object) return `${RESOURCE_NAME[kind]} "${ref.name}" not found`;
-    return object.data?.[ref.key ?? ""] !== undefined
-      ? undefined
-      : `couldn't find key ${ref.key} in ${kind} ${pod.metadata.namespace}/${ref.name}`;
-  };
   for (const { configMapRef, secretRef } of envFrom) {
-    const error = checkObject("ConfigMap", configMapRef) ?? checkObject("Secret", secretRef);
+    const error =
+      validateEnvSource(lookup, "ConfigMap", configMapRef) ?? validateEnvSource(lookup, "Secret", secretRef);
     if (error !== undefined) return error;
   }
   for (const { valueFrom } of env) {
     const error =
-      checkKey("ConfigMap", valueFrom?.configMapKeyRef) ??
-      checkKey("Secret", valueFrom?.secretKeyRef) ??
+      validateKeySelector(pod, lookup, "ConfigMap", valueFrom?.configMapKeyRef) ??
+      validateKeySelector(pod, lookup, "Secret", valueFrom?.secretKeyRef) ??
       validateContainerName(pod, valueFrom?.resourceFieldRef?.containerName);
     if (error !== undefined) return error;
   }
   return undefined;
+}
+
+function validateVolumeSource(
+  lookup: Lookup,
+  kind: ConfigKind,
+  source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined,
+): string | undefined {
+  // The ConfigMap with the root CA is always treated as present.
+  if (!source || (kind === "ConfigMap" && source.name === ROOT_CA)) return undefined;
+  const name = source.name ?? source.secretName;
+  const object = lookup(kind, name ?? "");
+  if (source.optional) return undefined;
+  if (!object) return notFoundMessage(kind, name);
+
+  const missingItem = (source.items ?? []).find(({ key }) => !hasKey(object, key));
+  if (!missingItem) return undefined;
+  return kind === "ConfigMap"
+    ? `configmap references non-existent config key: ${missingItem.key}`
+    : `references non-existent secret key: ${missingItem.key}`;
+}
+
+/** Returns the errors of a volume, or of one source of a projected volume. */
+function validateProjection(
+  pod: Pod,
+  lookup: Lookup,
+  { configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume,
+): string[] {
+  return [
+    validateVolumeSource(lookup, "ConfigMap", configMap),
+    validateVolumeSource(lookup, "Secret", secret),
+    ...(downwardAPI?.items ?? []).map((file) => validateContainerName(pod, file.resourceFieldRef?.containerName)),
+  ].filter((error) => error !== undefined);
 }
 
 /**
@@ -69,37 +109,16 @@ export function validateEnvironment(pod: Pod, container: ContainerSpec, lookup: 
  * SetUpAt, MakePayload, CollectData.
  */
 export function findVolumeFailures(pod: Pod, lookup: Lookup, certificates?: CertificateProjections): VolumeFailure[] {
-  const validateSource = (
-    kind: ConfigKind,
-    source: (core.ConfigMapVolumeSource & core.SecretVolumeSource) | undefined,
-  ): string | undefined => {
-    // The ConfigMap with the root CA is always treated as present.
-    if (!source || (kind === "ConfigMap" && source.name === ROOT_CA)) return undefined;
-    const object = lookup(kind, source.name ?? source.secretName ?? "");
-    if (!object)
-      return source.optional ? undefined : `${RESOURCE_NAME[kind]} "${source.name ?? source.secretName}" not found`;
-    const missingItem = (source.items ?? []).find(({ key }) => !hasKey(object, key));
-    if (!missingItem || source.optional) return undefined;
-    return kind === "ConfigMap"
-      ? `configmap references non-existent config key: ${missingItem.key}`
-      : `references non-existent secret key: ${missingItem.key}`;
-  };
-  const validateProjection = ({ configMap, secret, downwardAPI }: core.VolumeProjection | core.Volume): string[] =>
-    [
-      validateSource("ConfigMap", configMap),
-      validateSource("Secret", secret),
-      ...(downwardAPI?.items ?? []).map((file) => validateContainerName(pod, file.resourceFieldRef?.containerName)),
-    ].filter((error) => error !== undefined);
   return findFallibleVolumes(pod).flatMap((volume) => {
-    const sourceErrors = (volume.projected?.sources ?? []).flatMap(
-      (source, i) =>
-        certificates?.resolve(pod, [projectionId(volume.name, i), source])?.error ?? validateProjection(source),
-    );
+    const sourceErrors = (volume.projected?.sources ?? []).flatMap((source, i) => {
+      const certificateError = certificates?.resolve(pod, [projectionId(volume.name, i), source])?.error;
+      return certificateError ?? validateProjection(pod, lookup, source);
+    });
+
     // Like utilerrors.NewAggregate, remove duplicate errors and put multiple errors in brackets.
-    const errors = [...new Set([...validateProjection(volume), ...sourceErrors])];
-    return errors.length === 0
-      ? []
-      : [{ volume: volume.name, message: errors.length === 1 ? errors[0] : `[${errors.join(", ")}]` }];
+    const errors = [...new Set([...validateProjection(pod, lookup, volume), ...sourceErrors])];
+    if (errors.length === 0) return [];
+    return [{ volume: volume.name, message: errors.length === 1 ? errors[0] : `[${errors.join(", ")}]` }];
   });
 }
 

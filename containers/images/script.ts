@@ -37,20 +37,28 @@ class Outline implements Script {
   }
 
   private visitWord(word: ShellWord | undefined): void {
-    // Command substitutions ("output") and process substitutions ("stream") count as side effects. So does `${x?}`,
-    // which can end the script.
-    const visitParts = (parts: ShellWord["parts"]): void => {
-      for (const part of parts) {
-        if (part.kind === "quotes") visitParts(part.parts);
-        else if (part.kind === "number") visitParts(part.expression.parts);
-        else if (part.kind === "output" || part.kind === "stream") this.hasSideEffects = true;
-        else if (part.kind === "parameter") {
-          this.hasSideEffects ||= part.operator?.endsWith("?") === true;
-          for (const inner of [part.index, part.word, part.second]) if (inner) visitParts(inner.parts);
-        }
+    if (word && word.plain === undefined) this.visitParts(word.parts);
+  }
+
+  private visitParts(parts: ShellWord["parts"] = []): void {
+    for (const part of parts) {
+      switch (part.kind) {
+        case "quotes":
+          this.visitParts(part.parts);
+          break;
+        case "number":
+          this.visitParts(part.expression.parts);
+          break;
+        case "output": // A command substitution.
+        case "stream": // A process substitution.
+          this.hasSideEffects = true;
+          break;
+        case "parameter":
+          // `${x?}` can end the script.
+          if (part.operator?.endsWith("?")) this.hasSideEffects = true;
+          for (const inner of [part.index, part.word, part.second]) this.visitParts(inner?.parts);
       }
-    };
-    if (word && word.plain === undefined) visitParts(word.parts);
+    }
   }
 
   private visitRedirection({ operator, target }: Redirection): void {
@@ -72,17 +80,36 @@ class Outline implements Script {
 
   private visitCommand(command: ShellCommand): void {
     for (const redirection of command.redirections) this.visitRedirection(redirection);
-    if (command.kind === "simple") {
-      for (const { value, items = [] } of command.assignments)
-        for (const word of [value, ...items]) this.visitWord(word);
-      this.visitSimpleCommand(command.words);
-    } else if (command.kind === "group" || command.kind === "subshell") this.visitList(command.body);
-    else if (command.kind === "while" || command.kind === "for" || command.kind === "count") {
-      this.hasLoops = true;
-      if (command.kind === "for") for (const word of command.words ?? []) this.visitWord(word);
-      if (command.kind === "while") this.visitList(command.test);
-      this.visitList(command.body);
-    } else this.hasSideEffects = true;
+    switch (command.kind) {
+      case "simple":
+        for (const { value, items = [] } of command.assignments) {
+          for (const word of [value, ...items]) this.visitWord(word);
+        }
+        this.visitSimpleCommand(command.words);
+        break;
+      case "group":
+      case "subshell":
+        this.visitList(command.body);
+        break;
+      case "for":
+        for (const word of command.words ?? []) this.visitWord(word);
+        this.visitLoopBody(command.body);
+        break;
+      case "while":
+        this.visitList(command.test);
+        this.visitLoopBody(command.body);
+        break;
+      case "count":
+        this.visitLoopBody(command.body);
+        break;
+      default:
+        this.hasSideEffects = true;
+    }
+  }
+
+  private visitLoopBody(body: CommandList): void {
+    this.hasLoops = true;
+    this.visitList(body);
   }
 }
 

@@ -5,8 +5,15 @@ import type {
   CertificateSigningRequestStatus,
 } from "../../api/kinds/schema/api/certificates.v1.js";
 import { formatTime } from "../../api/kinds/time.js";
+import type { ResourceClient } from "../../client/client.js";
 import { explainKind } from "../../client/component/journal.js";
-import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
+import type {
+  Clock,
+  Controller,
+  ControllerContext,
+  ReconcileResult,
+  RunningController,
+} from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { explainRequest } from "./explanations.js";
@@ -28,6 +35,100 @@ interface CertificateRequirements {
 /** Signs a request with the cluster's CA. The request and the returned certificate are base64-encoded PEM. */
 export type Sign = (request: string, requirements: CertificateRequirements) => Promise<string>;
 
+type SigningRequestClient = ResourceClient<CertificateSigningRequest>;
+
+/** Whether the requester has permission to create this subresource of CSRs. */
+async function canCreate(
+  reviews: ResourceClient<SubjectAccessReview>,
+  { spec }: CertificateSigningRequest,
+  subresource: string,
+): Promise<boolean> {
+  const resourceAttributes = {
+    group: SIGNING_REQUESTS.group,
+    resource: SIGNING_REQUESTS.resource,
+    verb: "create",
+    subresource,
+    version: "*",
+  };
+  const { username: user, uid, groups, extra } = spec;
+  const review = await reviews.create("", { metadata: {}, spec: { user, uid, groups, extra, resourceAttributes } });
+  return review.status?.allowed === true;
+}
+
+async function autoApprove(
+  client: SigningRequestClient,
+  reviews: ResourceClient<SubjectAccessReview>,
+  request: CertificateSigningRequest,
+): Promise<void> {
+  for (const { subresource, message } of planApproval(request)) {
+    if (!(await canCreate(reviews, request, subresource))) continue;
+    const condition = { type: "Approved", status: "True", reason: "AutoApproved", message };
+    const conditions = [...(request.status?.conditions ?? []), condition];
+    await writeStatus(client, request, "approval", { ...request.status, conditions });
+    return;
+  }
+}
+
+async function issueCertificate(
+  client: SigningRequestClient,
+  request: CertificateSigningRequest,
+  sign: Sign,
+  clock: Clock,
+): Promise<void> {
+  const plan = planSigning(request);
+  if (!plan) return;
+  if ("fault" in plan) {
+    const failed = {
+      type: "Failed",
+      status: "True",
+      reason: "SignerValidationFailure",
+      message: plan.fault,
+      lastUpdateTime: formatTime(clock.now()),
+    };
+    await writeStatus(client, request, "status", {
+      ...request.status,
+      conditions: [...(request.status?.conditions ?? []), failed],
+    });
+    return;
+  }
+
+  const certificate = await sign(request.spec.request, {
+    usages: request.spec.usages ?? [],
+    seconds: plan.seconds,
+    now: clock.now(),
+  });
+  await writeStatus(client, request, "status", { ...request.status, certificate });
+}
+
+/**
+ * Writes the CSR's status through a subresource. If the CSR has changed since it was read, nothing is written: that
+ * change has already queued another reconcile.
+ */
+async function writeStatus(
+  client: SigningRequestClient,
+  request: CertificateSigningRequest,
+  subresource: string,
+  status: CertificateSigningRequestStatus,
+): Promise<void> {
+  const { resourceVersion, name = "" } = request.metadata;
+  const change = (latest: CertificateSigningRequest): CertificateSigningRequest | undefined =>
+    latest.metadata.resourceVersion === resourceVersion ? { ...latest, status } : undefined;
+  await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound, isConflict));
+}
+
+/** Deletes the old CSRs, and schedules the next cleanup. */
+async function cleanUp(
+  client: SigningRequestClient,
+  requests: readonly CertificateSigningRequest[],
+  clock: Clock,
+): Promise<ReconcileResult> {
+  for (const request of requests) {
+    if (!isDueForDeletion(request, clock.now())) continue;
+    await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
+  }
+  return { requeueAfterMs: CLEANUP_INTERVAL_MS, periodic: "periodic" };
+}
+
 /**
  * Auto-approves the CSRs of nodes, signs approved CSRs for the built-in signers, and deletes old CSRs. Sources:
  * pkg/controller/certificates approver, signer, cleaner.
@@ -43,85 +144,17 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     const reviews = controllerClient.resource(REVIEWS);
     const requests = ctx.informers.informer(SIGNING_REQUESTS);
 
-    /** Whether the requester has permission to create this subresource of CSRs. */
-    async function canCreate({ spec }: CertificateSigningRequest, subresource: string): Promise<boolean> {
-      const resourceAttributes = {
-        group: SIGNING_REQUESTS.group,
-        resource: SIGNING_REQUESTS.resource,
-        verb: "create",
-        subresource,
-        version: "*",
-      };
-      const { username: user, uid, groups, extra } = spec;
-      const review = await reviews.create("", { metadata: {}, spec: { user, uid, groups, extra, resourceAttributes } });
-      return review.status?.allowed === true;
-    }
-
-    async function autoApprove(request: CertificateSigningRequest): Promise<void> {
-      for (const { subresource, message } of planApproval(request)) {
-        if (!(await canCreate(request, subresource))) continue;
-        const condition = { type: "Approved", status: "True", reason: "AutoApproved", message };
-        const conditions = [...(request.status?.conditions ?? []), condition];
-        await writeStatus(request, "approval", { ...request.status, conditions });
-        return;
-      }
-    }
-
-    async function issueCertificate(request: CertificateSigningRequest): Promise<void> {
-      const plan = planSigning(request);
-      if (!plan) return;
-      if ("fault" in plan) {
-        const failed = {
-          type: "Failed",
-          status: "True",
-          reason: "SignerValidationFailure",
-          message: plan.fault,
-          lastUpdateTime: formatTime(ctx.clock.now()),
-        };
-        await writeStatus(request, "status", {
-          ...request.status,
-          conditions: [...(request.status?.conditions ?? []), failed],
-        });
-        return;
-      }
-      const certificate = await sign(request.spec.request, {
-        usages: request.spec.usages ?? [],
-        seconds: plan.seconds,
-        now: ctx.clock.now(),
-      });
-      await writeStatus(request, "status", { ...request.status, certificate });
-    }
-
-    /**
-     * Writes the CSR's status through a subresource. If the CSR has changed since it was read, nothing is written: that
-     * change has already queued another reconcile.
-     */
-    async function writeStatus(
-      request: CertificateSigningRequest,
-      subresource: string,
-      status: CertificateSigningRequestStatus,
-    ): Promise<void> {
-      const { resourceVersion, name = "" } = request.metadata;
-      const change = (latest: CertificateSigningRequest): CertificateSigningRequest | undefined =>
-        latest.metadata.resourceVersion === resourceVersion ? { ...latest, status } : undefined;
-      await client.modify("", name, change, { subresource }).catch(ignoreErrors(isNotFound, isConflict));
-    }
-
     const queue = createWorkQueue(ctx, {
       name: "certificates",
       reconcile: async (name) => {
-        if (name === CLEANUP_KEY) {
-          for (const request of requests.list())
-            if (isDueForDeletion(request, ctx.clock.now()))
-              await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
-          return { requeueAfterMs: CLEANUP_INTERVAL_MS, periodic: "periodic" };
-        }
+        if (name === CLEANUP_KEY) return cleanUp(client, requests.list(), ctx.clock);
         const request = requests.get("", name);
         if (!request) return;
-        await autoApprove(request);
-        await issueCertificate(request);
+        await autoApprove(client, reviews, request);
+        await issueCertificate(client, request, sign, ctx.clock);
       },
     });
+
     const enqueue = (request: CertificateSigningRequest): void => queue.add(request.metadata.name ?? "");
     const stop = requests.handle({ add: enqueue, update: enqueue });
     const stopExplaining = ctx.journal.source(

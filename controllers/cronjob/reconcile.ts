@@ -4,15 +4,14 @@ import { type Schedule, ScheduleError } from "../../api/kinds/batch/cronjob/sche
 import type { Features } from "../../api/kinds/releases/types.js";
 import type { CronJobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { ZoneError } from "../../api/machinery/time-zone.js";
-import { CRON_JOBS, type CronJob, JOBS, type Job, splitKey, withGvk } from "../../client/api.js";
+import { CRON_JOBS, type CronJob, JOBS, splitKey, withGvk } from "../../client/api.js";
 import type { Client, Informers } from "../../client/client.js";
 import type { Clock, EventRecorder, Reconcile, ReconcileResult } from "../../client/component/types.js";
-import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
+import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
-import { timestamp } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { createJobControl, type RecordCronJobEvent } from "./job-control.js";
-import { CRON_JOB, findJobsOverLimit, msUntilNextStart, planCronJob, referenceTo, UnschedulableError } from "./plan.js";
+import { JobControl, type RecordCronJobEvent } from "./job-control.js";
+import { CRON_JOB, findJobsOverLimit, msUntilNextStart, planCronJob, UnschedulableError } from "./plan.js";
 import { loadTimeZone, parseCronJobSchedule } from "./schedule.js";
 
 interface CronJobDeps {
@@ -27,102 +26,109 @@ interface CronJobDeps {
 /** Formats a time in RFC 1123 style: `Mon, 02 Jan 2006 15:04:05 +0000`. */
 const formatRfc1123 = (at: number): string => new Date(at).toUTCString().replace("GMT", "+0000");
 
+/** Returns the schedule, or undefined if the CronJob is suspended or invalid. Records an Event for each problem. */
+function loadActiveSchedule(cronJob: CronJob, recordEvent: RecordCronJobEvent): Schedule | undefined {
+  const { spec } = cronJob;
+  try {
+    loadTimeZone(cronJob);
+  } catch (error) {
+    if (!(error instanceof ZoneError)) throw error;
+    recordEvent("Warning", "UnknownTimeZone", `invalid timeZone: ${JSON.stringify(spec.timeZone)}: ${error.message}`);
+    return undefined;
+  }
+  if (spec.suspend) return undefined;
+
+  if (spec.schedule.includes("TZ"))
+    recordEvent(
+      "Warning",
+      "UnsupportedSchedule",
+      `CRON_TZ or TZ used in schedule ${JSON.stringify(spec.schedule)} is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details`,
+    );
+  try {
+    return parseCronJobSchedule(cronJob);
+  } catch (error) {
+    if (!(error instanceof ScheduleError)) throw error;
+    recordEvent(
+      "Warning",
+      "UnparseableSchedule",
+      `unparseable schedule: ${JSON.stringify(spec.schedule)} : ${error.message}`,
+    );
+    return undefined;
+  }
+}
+
+/**
+ * Decides whether a Job is due, and records an Event for missed or blocked starts. Returns undefined if the schedule is
+ * invalid.
+ */
+function decideAndReport(
+  cronJob: CronJob,
+  status: CronJobStatus,
+  schedule: Schedule,
+  now: number,
+  recordEvent: RecordCronJobEvent,
+): ReturnType<typeof planCronJob> | undefined {
+  const { spec } = cronJob;
+  let decision: ReturnType<typeof planCronJob>;
+  try {
+    decision = planCronJob(cronJob, status, schedule, now);
+  } catch (error) {
+    if (!(error instanceof UnschedulableError)) throw error;
+    recordEvent("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);
+    return undefined;
+  }
+
+  const { at, action, hasTooManyMissedStarts } = decision;
+  if (hasTooManyMissedStarts)
+    recordEvent(
+      "Warning",
+      "TooManyMissedTimes",
+      "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
+    );
+  if (at !== undefined && action === "late")
+    recordEvent("Warning", "MissSchedule", `Missed scheduled time to start a job: ${formatRfc1123(at)}`);
+  if (action === "blocked")
+    recordEvent(
+      "Normal",
+      "JobAlreadyActive",
+      "Not starting job because prior execution is running and concurrency policy is Forbid",
+    );
+  return decision;
+}
+
+/** Starts the Job that is due, if any, and requeues the CronJob for its next start. */
+async function startDueJob(
+  cronJob: CronJob,
+  jobControl: JobControl,
+  clock: Clock,
+  recordEvent: RecordCronJobEvent,
+): Promise<ReconcileResult> {
+  const schedule = loadActiveSchedule(cronJob, recordEvent);
+  if (!schedule) return undefined;
+  const now = clock.now();
+  const decision = decideAndReport(cronJob, jobControl.status, schedule, now, recordEvent);
+  if (!decision) return undefined;
+
+  const { at: scheduledAt, action } = decision;
+  if (scheduledAt !== undefined && action === "start") {
+    if (cronJob.spec.concurrencyPolicy === "Replace") {
+      for (const ref of jobControl.status.active ?? []) await jobControl.removeForReplacement(ref);
+    }
+    const job = await jobControl.create(scheduledAt);
+    if (!job) return undefined;
+    jobControl.recordStart(job, scheduledAt);
+  }
+
+  const delayMs = msUntilNextStart(cronJob, jobControl.status, schedule, now);
+  return Number.isFinite(delayMs) ? { requeueAfterMs: delayMs, periodic: "scheduled" } : undefined;
+}
+
 export function createReconcile(deps: CronJobDeps): Reconcile {
   const { clock } = deps;
   const cronJobs = deps.informers.informer(CRON_JOBS);
   const jobs = deps.informers.informer(JOBS);
   const cronJobClient = deps.client.resource(CRON_JOBS);
   const jobClient = deps.client.resource(JOBS);
-  const jobControl = createJobControl(jobClient, jobs);
-
-  /**
-   * Starts the Job that is due, if any. Each change to the status is reported through `onStatusChange`, so that the
-   * caller can save it even if a later step throws.
-   */
-  const startDueJob = async (
-    cronJob: CronJob,
-    initialStatus: CronJobStatus,
-    recordEvent: RecordCronJobEvent,
-    onStatusChange: (status: CronJobStatus) => void,
-  ): Promise<ReconcileResult> => {
-    let status = initialStatus;
-    const { spec } = cronJob;
-    try {
-      loadTimeZone(cronJob);
-    } catch (error) {
-      if (!(error instanceof ZoneError)) throw error;
-      recordEvent("Warning", "UnknownTimeZone", `invalid timeZone: ${JSON.stringify(spec.timeZone)}: ${error.message}`);
-      return undefined;
-    }
-    if (spec.suspend) return undefined;
-    if (spec.schedule.includes("TZ"))
-      recordEvent(
-        "Warning",
-        "UnsupportedSchedule",
-        `CRON_TZ or TZ used in schedule ${JSON.stringify(spec.schedule)} is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details`,
-      );
-    let schedule: Schedule;
-    try {
-      schedule = parseCronJobSchedule(cronJob);
-    } catch (error) {
-      if (!(error instanceof ScheduleError)) throw error;
-      recordEvent(
-        "Warning",
-        "UnparseableSchedule",
-        `unparseable schedule: ${JSON.stringify(spec.schedule)} : ${error.message}`,
-      );
-      return undefined;
-    }
-    const now = clock.now();
-    let decision: ReturnType<typeof planCronJob>;
-    try {
-      decision = planCronJob(cronJob, status, schedule, now);
-    } catch (error) {
-      if (!(error instanceof UnschedulableError)) throw error;
-      recordEvent("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);
-      return undefined;
-    }
-    const requeueForNextStart = (): ReconcileResult => {
-      const delayMs = msUntilNextStart(cronJob, status, schedule, now);
-      return Number.isFinite(delayMs) ? { requeueAfterMs: delayMs, periodic: "scheduled" } : undefined;
-    };
-    const { at, action, hasTooManyMissedStarts } = decision;
-    if (hasTooManyMissedStarts)
-      recordEvent(
-        "Warning",
-        "TooManyMissedTimes",
-        "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
-      );
-    if (at !== undefined && action === "late")
-      recordEvent("Warning", "MissSchedule", `Missed scheduled time to start a job: ${formatRfc1123(at)}`);
-    if (action === "blocked")
-      recordEvent(
-        "Normal",
-        "JobAlreadyActive",
-        "Not starting job because prior execution is running and concurrency policy is Forbid",
-      );
-    if (at === undefined || action !== "start") return requeueForNextStart();
-    if (spec.concurrencyPolicy === "Replace") {
-      for (const ref of status.active ?? []) {
-        let runningJob: Job;
-        try {
-          runningJob = await jobClient.get(ref.namespace ?? "", ref.name ?? "");
-        } catch (error) {
-          recordEvent("Warning", "FailedGet", `Get job: ${errorMessage(error)}`);
-          throw error;
-        }
-        const [updatedStatus, deleted] = await jobControl.remove(runningJob, status, recordEvent);
-        if (!deleted) throw new Error(`could not replace job ${ref.namespace}/${ref.name}`);
-        status = updatedStatus;
-        onStatusChange(status);
-      }
-    }
-    const job = await jobControl.create(cronJob, at, status, recordEvent);
-    if (!job) return undefined;
-    status = { ...status, active: [...(status.active ?? []), referenceTo(job)], lastScheduleTime: timestamp(at) };
-    onStatusChange(status);
-    return requeueForNextStart();
-  };
 
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
@@ -134,28 +140,22 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     const children = jobs
       .list(namespace)
       .filter((job) => controllerOf(job)?.[ownerField] === cronJob.metadata[ownerField]);
-    let status: CronJobStatus = cronJob.status ?? {};
-    for (const job of findJobsOverLimit(cronJob, children))
-      [status] = await jobControl.remove(job, status, recordEvent);
-    status = jobControl.syncActiveJobs(children, status, recordEvent);
-    let result: ReconcileResult;
-    // An error is rethrown only after the status is saved.
-    let failure: unknown;
-    if (!cronJob.metadata.deletionTimestamp) {
-      try {
-        result = await startDueJob(cronJob, status, recordEvent, (next) => {
-          status = next;
-        });
-      } catch (error) {
-        failure = error;
+
+    const jobControl = new JobControl(cronJob, jobClient, jobs, recordEvent);
+    for (const job of findJobsOverLimit(cronJob, children)) await jobControl.remove(job);
+    jobControl.syncActiveJobs(children);
+
+    try {
+      if (cronJob.metadata.deletionTimestamp) return undefined;
+      return await startDueJob(cronJob, jobControl, clock, recordEvent);
+    } finally {
+      // Save the changes made so far, even if the Job could not be started.
+      const { status } = jobControl;
+      if (canonicalJson(status) !== canonicalJson(cronJob.status ?? {})) {
+        await cronJobClient
+          .updateStatus(namespace, { ...withGvk(cronJob, CRON_JOB), status })
+          .catch(ignoreErrors(isNotFound));
       }
     }
-    if (canonicalJson(status) !== canonicalJson(cronJob.status ?? {})) {
-      await cronJobClient
-        .updateStatus(namespace, { ...withGvk(cronJob, CRON_JOB), status })
-        .catch(ignoreErrors(isNotFound));
-    }
-    if (failure !== undefined) throw failure;
-    return result;
   };
 }

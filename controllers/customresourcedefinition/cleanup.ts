@@ -50,6 +50,39 @@ function servedVersionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
     .map(({ name }) => ({ group, version: name, resource: names.plural }));
 }
 
+/** Lists the CRD's objects through a served version. Returns undefined if no version is served. */
+async function listObjects(
+  client: Client,
+  crd: CustomResourceDefinition,
+): Promise<{ ref: ResourceRef; items: readonly ApiObject[] } | undefined> {
+  for (const ref of servedVersionsOf(crd)) {
+    try {
+      return { ref, items: (await client.resource(ref).list("")).items };
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+    }
+  }
+  return undefined;
+}
+
+/** Tries to delete every item, and then throws any errors together. Returns the objects that still exist. */
+async function deleteAll(client: Client, ref: ResourceRef, items: readonly ApiObject[]): Promise<readonly ApiObject[]> {
+  const resource = client.resource(ref);
+  const errors: unknown[] = [];
+  for (const { metadata } of items) {
+    if (metadata.deletionTimestamp) continue;
+    try {
+      await resource.delete(metadata.namespace ?? "", metadata.name ?? "", { propagationPolicy: "Background" });
+    } catch (error) {
+      if (!isNotFound(error) && !isConflict(error)) errors.push(error);
+    }
+  }
+
+  const failure = aggregate(errors);
+  if (failure) throw failure;
+  return (await resource.list("")).items;
+}
+
 export function createCleanup(ctx: ControllerContext, { client, modifyCrd, requeue, notes }: CleanupDeps): Cleanup {
   /**
    * Maps the name of each terminating CRD to a function that stops watching its objects. The watch requeues the CRD as
@@ -61,20 +94,6 @@ export function createCleanup(ctx: ControllerContext, { client, modifyCrd, reque
     stopWatchByName.delete(name);
   };
 
-  /** Lists the CRD's objects through a served version. Returns undefined if no version is served. */
-  const listObjects = async (
-    crd: CustomResourceDefinition,
-  ): Promise<{ ref: ResourceRef; items: readonly ApiObject[] } | undefined> => {
-    for (const ref of servedVersionsOf(crd)) {
-      try {
-        return { ref, items: (await client.resource(ref).list("")).items };
-      } catch (error) {
-        if (!isNotFound(error)) throw error;
-      }
-    }
-    return undefined;
-  };
-
   const watchObjects = (name: string, ref: ResourceRef): void => {
     if (!stopWatchByName.has(name))
       stopWatchByName.set(name, ctx.informers.informer(ref).handle({ delete: () => requeue(name) }));
@@ -82,23 +101,11 @@ export function createCleanup(ctx: ControllerContext, { client, modifyCrd, reque
 
   /** Deletes the CRD's objects, and returns the objects that still exist. */
   const deleteObjects = async (crd: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
-    const listing = await listObjects(crd);
+    const listing = await listObjects(client, crd);
     if (!listing || listing.items.length === 0) return [];
     const { ref, items } = listing;
     watchObjects(crd.metadata.name ?? "", ref);
-    const resource = client.resource(ref);
-    const errors: unknown[] = [];
-    for (const { metadata } of items) {
-      if (metadata.deletionTimestamp) continue;
-      try {
-        await resource.delete(metadata.namespace ?? "", metadata.name ?? "", { propagationPolicy: "Background" });
-      } catch (error) {
-        if (!isNotFound(error) && !isConflict(error)) errors.push(error);
-      }
-    }
-    const failure = aggregate(errors);
-    if (failure) throw failure;
-    return (await resource.list("")).items;
+    return deleteAll(client, ref, items);
   };
 
   return {
@@ -116,6 +123,7 @@ export function createCleanup(ctx: ControllerContext, { client, modifyCrd, reque
         await modifyCrd(name, (current) => markDeletionInProgress(current, ctx.clock.now(), failure));
         throw error;
       }
+
       forget(name);
       await modifyCrd(name, (current) => markDeletionFinished(current, ctx.clock.now()));
       return undefined;

@@ -52,53 +52,79 @@ function rollingUpdateLimits(set: DaemonSet, desired: number): { surge: number; 
   return { surge, unavailable: desired > 0 && surge === 0 && unavailable === 0 ? 1 : unavailable };
 }
 
+class DaemonSetUpkeepPlanner {
+  private readonly nodesNeedingPods: string[] = [];
+  private readonly podsToDelete: string[] = [];
+  private readonly ended: { pod: Pod; node: string }[] = [];
+  private retryMs: number | undefined;
+
+  constructor(
+    private readonly state: DaemonSetState,
+    private readonly checkBackoff: (node: string) => number,
+  ) {}
+
+  plan(): DaemonSetUpkeep {
+    const { nodes, pods } = this.state;
+    for (const node of nodes) this.planNode(node);
+
+    // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
+    const existingNodes = new Set(nodes.map(nameOf));
+    for (const [node, nodePods] of pods) {
+      if (!existingNodes.has(node)) this.planDeletion(nodePods.filter((pod) => !pod.spec.nodeName));
+    }
+    return { create: this.nodesNeedingPods, delete: this.podsToDelete, ended: this.ended, retryMs: this.retryMs };
+  }
+
+  private planNode(node: Node): void {
+    const name = nameOf(node);
+    const { run: needsPod, stay: mayKeepPods } = shouldRun(this.state.set, node);
+    const nodePods = this.state.pods.get(name);
+    if (needsPod && !nodePods) this.nodesNeedingPods.push(name);
+    else if (mayKeepPods) this.keepOnePod(name, nodePods ?? [], needsPod);
+    else if (nodePods) this.planDeletion(nodePods.filter((pod) => !isTerminating(pod)));
+  }
+
+  private keepOnePod(node: string, nodePods: readonly Pod[], needsPod: boolean): void {
+    const { set, hash, now } = this.state;
+    const running: Pod[] = [];
+    for (const pod of nodePods) {
+      if (isTerminating(pod)) continue;
+      const phase = pod.status?.phase;
+      if (phase === "Failed" || phase === "Succeeded") this.planReplacement(node, pod);
+      else running.push(pod);
+    }
+
+    // Percentages round up, so a count of 1 is enough to tell whether maxSurge is nonzero.
+    const allowsSurge = rollingUpdateLimits(set, 1).surge > 0;
+    if (allowsSurge && needsPod && running.length === 0) this.nodesNeedingPods.push(node);
+    if (running.length > 1) {
+      const surplus = allowsSurge ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1);
+      this.planDeletion(surplus);
+    }
+  }
+
+  /** A terminated pod is deleted so that it can be replaced. A failed pod must first wait for the node's backoff. */
+  private planReplacement(node: string, pod: Pod): void {
+    const backoffMs = pod.status?.phase === "Failed" ? this.checkBackoff(node) : 0;
+    if (backoffMs > 0) {
+      this.retryMs = Math.min(this.retryMs ?? backoffMs, backoffMs);
+      return;
+    }
+    this.ended.push({ pod, node });
+    this.planDeletion([pod]);
+  }
+
+  private planDeletion(pods: readonly Pod[]): void {
+    for (const pod of pods) this.podsToDelete.push(nameOf(pod));
+  }
+}
+
 /**
  * Plans the creations and deletions that leave one pod on each selected node, and none elsewhere. `checkBackoff`
  * returns the milliseconds to wait before a node's failed pod is replaced.
  */
-export function planDaemonSetUpkeep(
-  { set, nodes, pods, hash, now }: DaemonSetState,
-  checkBackoff: (node: string) => number,
-): DaemonSetUpkeep {
-  const create: string[] = [];
-  const podsToDelete: string[] = [];
-  const ended: { pod: Pod; node: string }[] = [];
-  let retryMs: number | undefined;
-  for (const node of nodes) {
-    const name = nameOf(node);
-    const { run, stay } = shouldRun(set, node);
-    const nodePods = pods.get(name);
-    if (run && !nodePods) create.push(name);
-    else if (stay) {
-      const running: Pod[] = [];
-      for (const pod of nodePods ?? []) {
-        const phase = pod.status?.phase;
-        if (isTerminating(pod)) continue;
-        if (phase !== "Failed" && phase !== "Succeeded") {
-          running.push(pod);
-          continue;
-        }
-        const backoffMs = phase === "Failed" ? checkBackoff(name) : 0;
-        if (backoffMs > 0) retryMs = Math.min(retryMs ?? backoffMs, backoffMs);
-        else {
-          ended.push({ pod, node: name });
-          podsToDelete.push(nameOf(pod));
-        }
-      }
-      // Percentages round up, so a count of 1 is enough to tell whether maxSurge is nonzero.
-      const allowsSurge = rollingUpdateLimits(set, 1).surge > 0;
-      if (allowsSurge && run && running.length === 0) create.push(name);
-      else if (running.length > 1) {
-        const surplus = allowsSurge ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1);
-        podsToDelete.push(...surplus.map(nameOf));
-      }
-    } else if (nodePods) podsToDelete.push(...nodePods.filter((pod) => !isTerminating(pod)).map(nameOf));
-  }
-  // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
-  const existingNodes = new Set(nodes.map(nameOf));
-  for (const [node, stranded] of pods)
-    if (!existingNodes.has(node)) podsToDelete.push(...stranded.filter((pod) => !pod.spec.nodeName).map(nameOf));
-  return { create, delete: podsToDelete, ended, retryMs };
+export function planDaemonSetUpkeep(state: DaemonSetState, checkBackoff: (node: string) => number): DaemonSetUpkeep {
+  return new DaemonSetUpkeepPlanner(state, checkBackoff).plan();
 }
 
 /**
@@ -162,15 +188,17 @@ function replaceInPlace(
   const availableOldPods: string[] = [];
   let unavailableCount = 0;
   for (const nodeName of nodeNames) {
-    const pair = findFreshAndStalePod(set, pods.get(nodeName) ?? [], hash);
+    const { fresh, stale } = findFreshAndStalePod(set, pods.get(nodeName) ?? [], hash) ?? {};
     // A node counts as unavailable unless it has exactly one pod, and that pod is available.
-    if (!pair || (pair.fresh && pair.stale) || (!pair.fresh && !pair.stale)) unavailableCount++;
-    else if (pair.fresh) unavailableCount += isAvailable(pair.fresh) ? 0 : 1;
-    else if (pair.stale && !isAvailable(pair.stale)) {
-      unavailableOldPods.push(nameOf(pair.stale));
-      unavailableCount++;
-    } else if (pair.stale && unavailableCount < limit) availableOldPods.push(nameOf(pair.stale));
+    const onlyPod = fresh && stale ? undefined : (fresh ?? stale);
+    const isNodeAvailable = onlyPod !== undefined && isAvailable(onlyPod);
+    if (!isNodeAvailable) unavailableCount++;
+
+    if (fresh || !stale) continue;
+    if (isNodeAvailable) availableOldPods.push(nameOf(stale));
+    else unavailableOldPods.push(nameOf(stale));
   }
+
   return {
     create: [],
     delete: [...unavailableOldPods, ...availableOldPods.slice(0, Math.max(0, limit - unavailableCount))],
@@ -193,6 +221,16 @@ function replaceBySurge(
   const candidateNodes: string[] = [];
   let surgeCount = 0;
   let availableCount = 0;
+
+  const planUnreplacedPod = (nodeName: string, stale: Pod): void => {
+    const isSelected = selectedNodes.has(nodeName);
+    const isServing = isAvailable(stale);
+    if (isSelected && isServing) candidateNodes.push(nodeName);
+    else if (isSelected) immediateNodes.push(nodeName);
+    else if (isServing) podsOnUnselectedNodes.push(nameOf(stale));
+    else podsToDelete.push(nameOf(stale));
+  };
+
   for (const nodeName of nodeNames) {
     const pair = findFreshAndStalePod(set, pods.get(nodeName) ?? [], hash);
     if (!pair) {
@@ -202,16 +240,13 @@ function replaceBySurge(
     const { fresh, stale } = pair;
     const servingPod = stale ?? fresh;
     if (servingPod && isAvailable(servingPod)) availableCount++;
+
     if (!stale) continue;
-    if (fresh) {
-      if (isAvailable(fresh)) podsToDelete.push(nameOf(stale));
-      else surgeCount++;
-    } else if (!isAvailable(stale)) {
-      if (selectedNodes.has(nodeName)) immediateNodes.push(nodeName);
-      else podsToDelete.push(nameOf(stale));
-    } else if (!selectedNodes.has(nodeName)) podsOnUnselectedNodes.push(nameOf(stale));
-    else if (surgeCount < limit) candidateNodes.push(nodeName);
+    if (!fresh) planUnreplacedPod(nodeName, stale);
+    else if (isAvailable(fresh)) podsToDelete.push(nameOf(stale));
+    else surgeCount++;
   }
+
   // An available pod on a node that is no longer selected is deleted only while enough other pods are available.
   const spareCount = Math.max(0, availableCount - selectedNodes.size);
   return {

@@ -1,17 +1,17 @@
 /** Computes the status of a DaemonSet. Source: pkg/controller/daemon updateDaemonSetStatus. */
 import type { DaemonSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
+import type { Pod } from "../../client/api.js";
 import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
 import { isUpdated, shouldRun } from "./nodes.js";
 import { byNodeAndAge, type DaemonSetState } from "./plan.js";
 
-/** Returns the status with updated counts. As in Go, fields are in struct order and zero values are omitted. */
-export function calculateStatus({ set, nodes, pods, hash, now }: DaemonSetState): DaemonSetStatus {
+type DaemonSetNodeCounts = Record<"desired" | "misscheduled" | "current" | "ready" | "available" | "updated", number>;
+
+/** Counts nodes by the state of their pod. If a node has several pods, only the first by `byNodeAndAge` counts. */
+function countNodes({ set, nodes, pods, hash, now }: DaemonSetState): DaemonSetNodeCounts {
   let desired = 0;
-  let current = 0;
   let misscheduled = 0;
-  let ready = 0;
-  let updated = 0;
-  let available = 0;
+  const countedPods: Pod[] = [];
   for (const node of nodes) {
     const nodePods = pods.get(node.metadata.name ?? "") ?? [];
     if (!shouldRun(set, node).run) {
@@ -20,12 +20,23 @@ export function calculateStatus({ set, nodes, pods, hash, now }: DaemonSetState)
     }
     desired++;
     const [pod] = [...nodePods].sort(byNodeAndAge);
-    if (!pod) continue;
-    current++;
-    if (isPodReady(pod)) ready++;
-    if (isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now)) available++;
-    if (isUpdated(set, pod, hash)) updated++;
+    if (pod) countedPods.push(pod);
   }
+
+  return {
+    desired,
+    misscheduled,
+    current: countedPods.length,
+    ready: countedPods.filter((pod) => isPodReady(pod)).length,
+    available: countedPods.filter((pod) => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now)).length,
+    updated: countedPods.filter((pod) => isUpdated(set, pod, hash)).length,
+  };
+}
+
+/** Returns the status with updated counts. As in Go, fields are in struct order and zero values are omitted. */
+export function calculateStatus(state: DaemonSetState): DaemonSetStatus {
+  const { set } = state;
+  const { desired, misscheduled, current, ready, available, updated } = countNodes(state);
   const { collisionCount, conditions } = set.status ?? {};
   return {
     currentNumberScheduled: current,

@@ -3,7 +3,7 @@ import { POD_CERTIFICATE_REQUESTS, SERVICE_ACCOUNTS } from "../../api/kinds/reso
 import type { PodCertificateRequest } from "../../api/kinds/schema/api/certificates.v1.js";
 import type { PodCertificateProjection } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, NODES, type Node, PODS, type Pod, splitKey } from "../../client/api.js";
-import { CHANGES_ONLY } from "../../client/client.js";
+import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { ControllerContext, ReconcileResult, RunningController } from "../../client/component/types.js";
 import { indexByNode, isPodTerminal } from "../../client/helpers/pod-util.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
@@ -53,41 +53,40 @@ async function createRequest(
   return { name: request.metadata.name ?? "", privateKey, abandonAt: ctx.clock.now() + ABANDON_AFTER_MS };
 }
 
-export function runPodCertificates(
-  ctx: ControllerContext,
-  store: CredentialStore,
-  { recordEvents, retryMounts }: CertificateCallbacks,
-): RunningController {
-  const pods = ctx.informers.informer<Pod>(PODS);
-  const nodes = ctx.informers.informer<Node>(NODES);
-  const requests = ctx.informers.informer(POD_CERTIFICATE_REQUESTS);
-  const podsOn = indexByNode(pods);
-  let isRunning = true;
+class PodCertificateReconciler {
+  readonly pods: Informer<Pod>;
+  readonly nodes: Informer<Node>;
+  readonly requests: Informer<PodCertificateRequest>;
+  isRunning = true;
 
-  async function reconcile(key: string): Promise<ReconcileResult> {
+  constructor(
+    private readonly ctx: ControllerContext,
+    private readonly store: CredentialStore,
+    private readonly callbacks: CertificateCallbacks,
+  ) {
+    this.pods = ctx.informers.informer<Pod>(PODS);
+    this.nodes = ctx.informers.informer<Node>(NODES);
+    this.requests = ctx.informers.informer(POD_CERTIFICATE_REQUESTS);
+  }
+
+  async reconcile(key: string): Promise<ReconcileResult> {
+    const { ctx, store, pods, nodes } = this;
     const { namespace, name } = splitKey(key);
     const pod = pods.get(namespace, name);
     const node = nodes.get("", pod?.spec.nodeName ?? "");
     if (!pod || !node || isStopped(node) || isPodTerminal(pod)) return undefined;
+
     const { uid = "" } = pod.metadata;
     const now = ctx.clock.now();
     let deadline = Number.POSITIVE_INFINITY;
     for (const [id, { podCertificate }] of certificateSourcesOf(pod)) {
       if (!podCertificate) continue;
-      const previous = store.get(uid, id);
-      const request = previous.pending && requests.get(namespace, previous.pending.name);
-      const { state, events } = advanceCredential(previous, request, now);
-      recordEvents(pod, events);
-      if (state !== previous) {
-        store.set(uid, id, state);
-        // Until its first certificate is issued, the pod is waiting for this volume to mount.
-        if (!previous.issued) retryMounts(namespace);
-      }
+      const state = this.updateCredential(pod, id, now);
       if (needsRequest(state, now)) {
         const pending = await createRequest(ctx, pod, node, podCertificate);
         // The pod may have been deleted, or the cluster stopped, during the request. Do not save then, because that
         // could recreate a deleted folder.
-        if (!isRunning || pods.get(namespace, name)?.metadata.uid !== uid) return undefined;
+        if (!this.isRunning || pods.get(namespace, name)?.metadata.uid !== uid) return undefined;
         store.set(uid, id, { ...state, pending });
       }
       deadline = Math.min(deadline, nextDeadline(store.get(uid, id), now));
@@ -95,13 +94,45 @@ export function runPodCertificates(
     return Number.isFinite(deadline) ? { requeueAfterMs: deadline - ctx.clock.now(), periodic: "periodic" } : undefined;
   }
 
-  const queue = createWorkQueue(ctx, { name: "pod-certificates", workers: 2, reconcile });
+  /** Updates the stored state of one source from its pending request and the time, and returns the new state. */
+  private updateCredential(pod: Pod, id: string, now: number): CredentialState {
+    const { store, requests } = this;
+    const { recordEvents, retryMounts } = this.callbacks;
+    const { namespace = "", uid = "" } = pod.metadata;
+    const previous = store.get(uid, id);
+    const request = previous.pending && requests.get(namespace, previous.pending.name);
+    const { state, events } = advanceCredential(previous, request, now);
+    recordEvents(pod, events);
+    if (state !== previous) {
+      store.set(uid, id, state);
+      // Until its first certificate is issued, the pod is waiting for this volume to mount.
+      if (!previous.issued) retryMounts(namespace);
+    }
+    return state;
+  }
+}
+
+export function runPodCertificates(
+  ctx: ControllerContext,
+  store: CredentialStore,
+  callbacks: CertificateCallbacks,
+): RunningController {
+  const reconciler = new PodCertificateReconciler(ctx, store, callbacks);
+  const { pods, nodes, requests } = reconciler;
+  const podsOn = indexByNode(pods);
+  const queue = createWorkQueue(ctx, {
+    name: "pod-certificates",
+    workers: 2,
+    reconcile: (key) => reconciler.reconcile(key),
+  });
+
   const enqueue = (pod: Pod): void => {
     if (pod.spec.nodeName && certificateSourcesOf(pod).length > 0) queue.add(keyOf(pod));
   };
   const enqueueOwner = ({ metadata, spec }: PodCertificateRequest): void =>
     queue.add(`${metadata.namespace}/${spec.podName}`);
   const enqueuePodsOn = ({ metadata }: Node): void => podsOn(metadata.name ?? "").forEach(enqueue);
+
   return stoppable(
     pods.handle(
       {
@@ -126,7 +157,7 @@ export function runPodCertificates(
     ),
     requests.handle({ add: enqueueOwner, update: enqueueOwner, delete: enqueueOwner }, CHANGES_ONLY),
     () => {
-      isRunning = false;
+      reconciler.isRunning = false;
       queue.stop();
     },
   );

@@ -7,74 +7,62 @@ import { type ContainerExit, type ContainerRuntime, type PodRuntime, START_ERROR
 import { buildContainerUser } from "../user.js";
 import { KUBELET_CONDITIONS, NO_TIME, podConditions } from "./conditions.js";
 
+/** Returns how a container last exited, or undefined if it is running or has never run. */
+function lastExitOf({ state, last }: ContainerRuntime): ContainerExit | undefined {
+  if (state.kind === "terminated") return state;
+  return state.kind === "waiting" ? last : undefined;
+}
+
+function isStoppedPermanently(container: ContainerRuntime, policy: string): boolean {
+  const exit = lastExitOf(container);
+  if (!exit || exit.reason === RESTARTING_ALL || container.forceRestart) return false;
+  return !shouldRestartContainer(container, policy, exit.exitCode);
+}
+
+const hasInitFailed = (container: ContainerRuntime, policy: string): boolean =>
+  container.role === "init" && lastExitOf(container)?.exitCode !== 0 && isStoppedPermanently(container, policy);
+
+/** An init container is pending until it has exited. Any other container is pending until it first runs. */
+function isPending(container: ContainerRuntime): boolean {
+  if (container.role === "init") return !lastExitOf(container);
+  return container.state.kind === "waiting" && !container.last;
+}
+
+const isStartingSidecar = ({ role, state, started }: ContainerRuntime): boolean =>
+  role === "sidecar" && state.kind === "running" && !started;
+
+const hasSucceeded = ({ state }: ContainerRuntime): boolean => state.kind === "terminated" && state.exitCode === 0;
+
 /** Computes a pod's phase from the states of its containers. Source: kubelet_pods.go getPhase. */
 export function podPhase(pod: Pod, runtime: PodRuntime): string {
   if (runtime.failure) return "Failed";
   const policy: string = pod.spec?.restartPolicy ?? "Always";
-  const isPodStopped = runtime.terminated;
-  const hasMainStarted = runtime.containers.some(
-    (container) => container.role === "main" && container.state.kind !== "waiting",
-  );
-  // `waiting` and `running` count main containers and sidecars. The three counters after them count only main
-  // containers.
-  let pendingInit = 0;
-  let pendingSidecars = 0;
-  let waiting = 0;
-  let running = 0;
-  let stopped = 0;
-  let stoppedPermanently = 0;
-  let succeeded = 0;
-  const willNotRestart = (container: ContainerRuntime, { exitCode, reason }: ContainerExit): boolean =>
-    reason !== RESTARTING_ALL && !container.forceRestart && !shouldRestartContainer(container, policy, exitCode);
-  for (const container of runtime.containers) {
-    let lastExit: ContainerExit | undefined;
-    if (container.state.kind === "terminated") lastExit = container.state;
-    else if (container.state.kind === "waiting") lastExit = container.last;
-    if (container.role === "init") {
-      if (!lastExit) pendingInit++;
-      else if (lastExit.exitCode !== 0 && willNotRestart(container, lastExit)) return "Failed";
-    } else if (container.role === "sidecar") {
-      if (container.state.kind === "running") {
-        running++;
-        if (!container.started) pendingSidecars++;
-      } else if (container.state.kind === "waiting" && !container.last) {
-        pendingSidecars++;
-        waiting++;
-      }
-    } else if (container.state.kind === "running") running++;
-    else if (lastExit) {
-      stopped++;
-      if (willNotRestart(container, lastExit)) stoppedPermanently++;
-      if (container.state.kind === "terminated" && lastExit.exitCode === 0) succeeded++;
-    } else waiting++;
-  }
+  const { containers, terminated: isPodStopped } = runtime;
+  if (containers.some((container) => hasInitFailed(container, policy))) return "Failed";
   // A pod that is stopped before all of its containers have run is Failed. Source: status_manager.go TerminatePod.
-  if (isPodStopped && (pendingInit > 0 || waiting > 0)) return "Failed";
-  if (pendingInit > 0 || (pendingSidecars > 0 && !hasMainStarted) || waiting > 0) return "Pending";
-  if (running > 0) return "Running";
-  if (stopped === 0) return "Pending";
-  if (isPodStopped) return stopped === succeeded ? "Succeeded" : "Failed";
-  if (stopped !== stoppedPermanently) return "Running";
-  return stopped === succeeded ? "Succeeded" : "Failed";
+  if (containers.some(isPending)) return isPodStopped ? "Failed" : "Pending";
+
+  const mainContainers = containers.filter(({ role }) => role === "main");
+  const hasMainStarted = mainContainers.some(({ state }) => state.kind !== "waiting");
+  if (!hasMainStarted && containers.some(isStartingSidecar)) return "Pending";
+  if (containers.some(({ state }) => state.kind === "running")) return "Running";
+  if (mainContainers.length === 0) return "Pending";
+
+  // All main containers have exited. The pod keeps running if one of them will restart.
+  const hasEnded = isPodStopped || mainContainers.every((container) => isStoppedPermanently(container, policy));
+  if (!hasEnded) return "Running";
+  return mainContainers.every(hasSucceeded) ? "Succeeded" : "Failed";
 }
 
 function volumeMounts(container: ContainerRuntime): Pick<ContainerStatus, "volumeMounts"> {
   const mounts = container.spec.volumeMounts ?? [];
   if (mounts.length === 0) return {};
   return {
-    volumeMounts: mounts.map((mount) => ({
-      name: mount.name,
-      mountPath: mount.mountPath,
-      ...(mount.readOnly
-        ? {
-            readOnly: true,
-            recursiveReadOnly:
-              mount.recursiveReadOnly === "Enabled" || mount.recursiveReadOnly === "IfPossible"
-                ? "Enabled"
-                : "Disabled",
-          }
-        : {}),
-    })),
+    volumeMounts: mounts.map(({ name, mountPath, readOnly, recursiveReadOnly }) => {
+      if (!readOnly) return { name, mountPath };
+      const isRecursive = recursiveReadOnly === "Enabled" || recursiveReadOnly === "IfPossible";
+      return { name, mountPath, readOnly: true, recursiveReadOnly: isRecursive ? "Enabled" : "Disabled" };
+    }),
   };
 }
 
@@ -133,8 +121,10 @@ const toTerminatedState = (exit: ContainerExit): ContainerStateTerminated => ({
   ...(exit.containerID ? { containerID: exit.containerID } : {}),
 });
 
-const byName = (a: ContainerRuntime, b: ContainerRuntime): number =>
-  a.spec.name < b.spec.name ? -1 : a.spec.name > b.spec.name ? 1 : 0;
+function byName(a: ContainerRuntime, b: ContainerRuntime): number {
+  if (a.spec.name === b.spec.name) return 0;
+  return a.spec.name < b.spec.name ? -1 : 1;
+}
 
 /**
  * Fields of a pod's status that other clients write, and that the kubelet keeps. Source: status_manager.go
@@ -177,8 +167,12 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
   let phase = podPhase(pod, runtime);
   // A pod never leaves a terminal phase, whichever client has set it.
   if (old.phase === "Succeeded" || old.phase === "Failed") phase = old.phase;
+
   const initContainers = runtime.containers.filter((container) => container.role !== "main");
   const mainContainers = runtime.containers.filter((container) => container.role === "main").sort(byName);
+  const ephemeralContainers = [...runtime.ephemeral].sort(byName);
+  const statusesOf = (containers: readonly ContainerRuntime[]): ContainerStatus[] =>
+    containers.map((container) => containerStatus(pod, container));
   const ip = runtime.ip ?? (pod.spec?.hostNetwork ? hostIP : undefined);
   /**
    * Returns the status's `message` or `reason`. A failure recorded by the kubelet takes precedence. Otherwise the old
@@ -188,6 +182,7 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
     const text = runtime.failure?.[field] ?? (old.phase === phase ? old[field] : undefined);
     return text ? { [field]: text } : {};
   };
+
   const status: PodStatus = {
     ...(pod.metadata.generation ? { observedGeneration: pod.metadata.generation } : {}),
     phase,
@@ -198,20 +193,13 @@ export function podStatus(pod: Pod, actual: PodRuntime, hostIP: string, now: str
     hostIPs: [{ ip: hostIP }],
     ...(ip ? { podIP: ip, podIPs: [{ ip }] } : {}),
     ...(runtime.startTime ? { startTime: runtime.startTime } : {}),
-    ...(initContainers.length > 0
-      ? { initContainerStatuses: initContainers.map((container) => containerStatus(pod, container)) }
-      : {}),
-    containerStatuses: mainContainers.map((container) => containerStatus(pod, container)),
-    ...(runtime.ephemeral.length > 0
-      ? {
-          ephemeralContainerStatuses: [...runtime.ephemeral]
-            .sort(byName)
-            .map((container) => containerStatus(pod, container)),
-        }
-      : {}),
+    ...(initContainers.length > 0 ? { initContainerStatuses: statusesOf(initContainers) } : {}),
+    containerStatuses: statusesOf(mainContainers),
+    ...(ephemeralContainers.length > 0 ? { ephemeralContainerStatuses: statusesOf(ephemeralContainers) } : {}),
     qosClass: old.qosClass ?? "BestEffort",
     ...foreignFields(old),
   };
+
   // InPlacePodLevelResourcesVerticalScaling (on in 1.36): every pod reports its pod-level resources.
   const requests = podRequirements(pod, "requests");
   const limits = podRequirements(pod, "limits");

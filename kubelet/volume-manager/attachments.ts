@@ -23,6 +23,7 @@ import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { hasRecovered, isStopped } from "../node/status.js";
 
 interface AttachmentsOptions {
+  /** Returns a client that authenticates as the node. */
   client(node: string): Client;
   /** The names of the claims that a pod mounts. */
   claimsOf(pod: Pod): readonly string[];
@@ -46,6 +47,43 @@ const BY_NODE = "kubelet/mounts";
 const joinNames = (list: readonly { readonly name: string }[] | undefined): string =>
   (list ?? []).map((value) => value.name).join();
 
+/** The pods that wait for volumes to be attached. */
+class AttachmentWaiters {
+  /** The keys of the waiting pods, by node name and then by the volume's unique name. */
+  private readonly byNode = new Map<string, Map<string, Set<string>>>();
+
+  constructor(private readonly wake: (podKey: string) => void) {}
+
+  add(nodeName: string, uniqueName: string, pod: Pod): void {
+    const waiters = this.byNode.get(nodeName) ?? new Map<string, Set<string>>();
+    this.byNode.set(nodeName, waiters);
+    const keys = waiters.get(uniqueName) ?? new Set<string>();
+    waiters.set(uniqueName, keys.add(`${pod.metadata.namespace}/${pod.metadata.name}`));
+  }
+
+  /** Wakes and forgets the pods whose volumes the updated node reports as attached. */
+  wakeAttached(node: Node, old: Node): void {
+    const name = node.metadata.name ?? "";
+    const waiters = this.byNode.get(name);
+    if (!waiters || joinNames(node.status?.volumesAttached) === joinNames(old.status?.volumesAttached)) return;
+    for (const { name: volume } of node.status?.volumesAttached ?? []) {
+      for (const key of waiters.get(volume) ?? []) this.wake(key);
+      waiters.delete(volume);
+    }
+    if (waiters.size === 0) this.byNode.delete(name);
+  }
+
+  forgetNode(name: string): void {
+    this.byNode.delete(name);
+  }
+}
+
+/** Sets `status.volumesInUse`. An empty list is omitted. */
+function withVolumesInUse(node: Node, volumesInUse: string[]): Node {
+  const { volumesInUse: _, ...status } = node.status ?? {};
+  return { ...node, status: volumesInUse.length > 0 ? { ...status, volumesInUse } : status };
+}
+
 /** Reports the volumes in use on all nodes. */
 export function runAttachments(ctx: ControllerContext, options: AttachmentsOptions): Attachments {
   const pods = ctx.informers.informer<Pod>(PODS);
@@ -53,8 +91,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
   const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
-  /** The keys of the waiting pods, by node name and then by the volume's unique name. */
-  const waiting = new Map<string, Map<string, Set<string>>>();
+  const waiters = new AttachmentWaiters((key) => options.wake(key));
   pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName && options.claimsOf(pod).length > 0 ? [pod.spec.nodeName] : []));
 
   /** The unique names of the pod's attachable volumes, by PersistentVolume. Claims that are not bound are left out. */
@@ -70,13 +107,11 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     return uniqueNames;
   };
 
-  const volumesInUseOn = (node: string): string[] => [
-    ...new Set(
-      pods
-        .byIndex(BY_NODE, node)
-        .flatMap((pod) => (options.isUnmounted(pod) ? [] : [...findAttachableVolumes(pod).values()])),
-    ),
-  ];
+  const volumesInUseOn = (node: string): string[] => {
+    const mountingPods = pods.byIndex(BY_NODE, node).filter((pod) => !options.isUnmounted(pod));
+    const uniqueNames = mountingPods.flatMap((pod) => [...findAttachableVolumes(pod).values()]);
+    return [...new Set(uniqueNames)];
+  };
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet attachments",
@@ -92,19 +127,10 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
         ...used.filter((value) => !reported.includes(value)),
       ];
       if (next.join() === reported.join()) return;
+
       try {
-        await options
-          .client(name)
-          .resource<Node>(NODES)
-          .modify(
-            "",
-            name,
-            (current) => {
-              const { volumesInUse: _, ...status } = current.status ?? {};
-              return { ...current, status: next.length ? { ...status, volumesInUse: next } : status };
-            },
-            { subresource: "status" },
-          );
+        const nodeClient = options.client(name).resource<Node>(NODES);
+        await nodeClient.modify("", name, (current) => withVolumesInUse(current, next), { subresource: "status" });
       } catch (error) {
         if (!isNotFound(error)) throw error;
       }
@@ -117,15 +143,9 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
     update(node, old) {
       const name = node.metadata.name ?? "";
       if (hasRecovered(node, old) || isControllerAttached(node) !== isControllerAttached(old)) queue.add(name);
-      const waiters = waiting.get(name);
-      if (!waiters || joinNames(node.status?.volumesAttached) === joinNames(old.status?.volumesAttached)) return;
-      for (const { name: volume } of node.status?.volumesAttached ?? []) {
-        for (const key of waiters.get(volume) ?? []) options.wake(key);
-        waiters.delete(volume);
-      }
-      if (waiters.size === 0) waiting.delete(name);
+      waiters.wakeAttached(node, old);
     },
-    delete: (node) => void waiting.delete(node.metadata.name ?? ""),
+    delete: (node) => waiters.forgetNode(node.metadata.name ?? ""),
   });
 
   return {
@@ -133,19 +153,15 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       const name = pod.spec?.nodeName ?? "";
       const node = nodes.get("", name);
       if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
-      const attached = new Set((node?.status?.volumesAttached ?? []).map((volume) => volume.name));
+
       const attachableVolumes = [...findAttachableVolumes(pod)];
       // Report volumes as in use even if the controller has already attached them.
       if (attachableVolumes.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName)))
         queue.add(name);
+
+      const attached = new Set((node?.status?.volumesAttached ?? []).map((volume) => volume.name));
       const unattached = attachableVolumes.filter(([, uniqueName]) => !attached.has(uniqueName));
-      if (unattached.length === 0) return [];
-      const waiters = waiting.get(name) ?? new Map<string, Set<string>>();
-      waiting.set(name, waiters);
-      for (const [, uniqueName] of unattached) {
-        const keys = waiters.get(uniqueName) ?? new Set<string>();
-        waiters.set(uniqueName, keys.add(`${pod.metadata.namespace}/${pod.metadata.name}`));
-      }
+      for (const [, uniqueName] of unattached) waiters.add(name, uniqueName, pod);
       return unattached.map(([volume]) => volume);
     },
     changed(pod) {

@@ -3,7 +3,7 @@ import type { Process, Program } from "../../program.js";
 import type { CommandOptions } from "../../shell/options.js";
 import { openInput } from "../../shell/streams.js";
 import { textWidth } from "../../shell/terminal/width.js";
-import { dialSql, dialSqlSocket, SqlChannel, type SqlReply } from "../sql/channel.js";
+import { dialSql, dialSqlSocket, SqlChannel, type SqlDialFailure, type SqlReply } from "../sql/channel.js";
 import { readText } from "../sql/entrypoint.js";
 import { askPassword, isInteractive, readScript, readTerminal, type SqlInput } from "../sql/input.js";
 import { columnWidths, pad, writeAll } from "../sql/output.js";
@@ -16,6 +16,21 @@ import { MYSQL_SOCKET, parsePort, readClientOptions } from "./settings.js";
 export const CONNECTION_OPTIONS = `h,host: P,port: u,user: p,password:: --protocol: --connect-timeout,connect_timeout: V,version S,socket: C,compress
   --ssl:: --skip-ssl --ssl-mode: --ssl-verify-server-cert:: --get-server-public-key --default-character-set,default_character_set: --max-allowed-packet,max_allowed_packet: w,wait::`;
 const CLIENT_OPTIONS = `${CONNECTION_OPTIONS} e,execute: D,database: t,table B,batch N,skip-column-names s,silent r,raw E,vertical f,force A,no-auto-rehash n,unbuffered --comments`;
+
+/** The `isPostgres` argument of the helpers that this client shares with `psql`. */
+const IS_POSTGRES = false;
+/** How deeply `source` commands may be nested. */
+const MAX_SOURCE_DEPTH = 20;
+const MAX_COLUMN_WIDTH = 1024;
+
+const clientError = (code: number, message: string): SqlReply => ({ error: { code: `${code} (HY000)`, message } });
+
+function connectionError(failure: SqlDialFailure, host: string, port: number, isSocket: boolean): SqlReply {
+  // The numbers in parentheses are system errors: ENOENT (2), ETIMEDOUT (110), ECONNREFUSED (111) and EAI_NONAME (-2).
+  if (isSocket) return clientError(2002, `Can't connect to local MySQL server through socket '${MYSQL_SOCKET}' (2)`);
+  if (!failure.address) return clientError(2005, `Unknown MySQL server host '${host}' (-2)`);
+  return clientError(2003, `Can't connect to MySQL server on '${host}:${port}' (${failure.isTimeout ? 110 : 111})`);
+}
 
 /** Connects and logs in. On failure there is no channel, and the reply has the error. */
 export async function connectMysql(
@@ -35,58 +50,52 @@ export async function connectMysql(
   const password = promptsForPassword
     ? await askPassword(process, "Enter password: ")
     : (options.value("p") ?? env.get("MYSQL_PWD"));
+
   const timeout = Number(options.value("connect-timeout")) || undefined;
   const channel = await (isSocket ? dialSqlSocket(process, port) : dialSql(process, host, port, timeout));
-  if (channel instanceof SqlChannel) {
-    const reply = await channel.login({ user: options.value("u") ?? "root", password, database, isSocket });
-    if (reply.error) channel.close();
-    return reply.error ? reply : { ...reply, channel };
-  }
-  // The numbers in parentheses are system errors: ENOENT (2), ETIMEDOUT (110), ECONNREFUSED (111) and EAI_NONAME (-2).
-  const [code, message] = isSocket
-    ? [2002, `Can't connect to local MySQL server through socket '${MYSQL_SOCKET}' (2)`]
-    : channel.address
-      ? [2003, `Can't connect to MySQL server on '${host}:${port}' (${channel.isTimeout ? 110 : 111})`]
-      : [2005, `Unknown MySQL server host '${host}' (-2)`];
-  return { error: { code: `${code} (HY000)`, message } };
+  if (!(channel instanceof SqlChannel)) return connectionError(channel, host, port, isSocket);
+
+  const reply = await channel.login({ user: options.value("u") ?? "root", password, database, isSocket });
+  if (reply.error) channel.close();
+  return reply.error ? reply : { ...reply, channel };
 }
 
 const formatRowCount = (count: number): string => `${count} row${count === 1 ? "" : "s"}`;
 
-function* formatRows(
-  reply: SqlReply,
-  style: "table" | "vertical" | "tabs",
-  options: CommandOptions,
-): Generator<string> {
-  const { columns = [], rows = [] } = reply;
-  // `-N` or a repeated `-s` hides the column names.
-  const hasNames = !options.has("N") && options.values("s").length < 2;
+function* formatVertically({ columns = [], rows = [] }: SqlReply, hasNames: boolean): Generator<string> {
   const names = columns.map(({ name }) => name);
-  if (rows.length === 0) return;
-  if (style === "vertical") {
-    const width = Math.max(...names.map(textWidth));
-    const stars = "*".repeat(27);
-    const labels = names.map((name) => (hasNames ? `${name.padStart(width)}: ` : ""));
-    for (const [rowIndex, row] of rows.entries()) {
-      const fields = row.map((cell, i) => `${labels[i]}${cell ?? "NULL"}\n`);
-      yield `${stars} ${rowIndex + 1}. row ${stars}\n${fields.join("")}`;
-    }
-  } else if (style === "tabs") {
-    const escapeCell = (cell: string): string =>
-      options.has("r") ? cell : cell.replace(/[\\\t\n]/g, (char) => JSON.stringify(char).slice(1, -1));
-    for (const row of hasNames ? [names, ...rows] : rows)
-      yield `${row.map((cell) => escapeCell(cell ?? "NULL")).join("\t")}\n`;
-  } else {
-    const widths = columnWidths(hasNames ? [names, ...rows] : rows, "NULL").map((width, i) =>
-      Math.min(1024, Math.max(width, columns[i].isRequired ? 0 : "NULL".length)),
-    );
-    const formatRow = (cells: readonly (string | null)[]): string =>
-      `| ${cells.map((cell, i) => pad(cell ?? "NULL", widths[i], cells !== names && columns[i].isNumber)).join(" | ")} |\n`;
-    const border = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+\n`;
-    yield hasNames ? border + formatRow(names) + border : border;
-    for (const row of rows) yield formatRow(row);
-    yield border;
+  const width = Math.max(...names.map(textWidth));
+  const stars = "*".repeat(27);
+  const labels = names.map((name) => (hasNames ? `${name.padStart(width)}: ` : ""));
+  for (const [rowIndex, row] of rows.entries()) {
+    const fields = row.map((cell, i) => `${labels[i]}${cell ?? "NULL"}\n`);
+    yield `${stars} ${rowIndex + 1}. row ${stars}\n${fields.join("")}`;
   }
+}
+
+function* formatWithTabs({ columns = [], rows = [] }: SqlReply, hasNames: boolean, isRaw: boolean): Generator<string> {
+  const names = columns.map(({ name }) => name);
+  const escapeCell = (cell: string): string =>
+    isRaw ? cell : cell.replace(/[\\\t\n]/g, (char) => JSON.stringify(char).slice(1, -1));
+  for (const row of hasNames ? [names, ...rows] : rows)
+    yield `${row.map((cell) => escapeCell(cell ?? "NULL")).join("\t")}\n`;
+}
+
+function* formatTable({ columns = [], rows = [] }: SqlReply, hasNames: boolean): Generator<string> {
+  const names = columns.map(({ name }) => name);
+  const widths = columnWidths(hasNames ? [names, ...rows] : rows, "NULL").map((width, i) =>
+    Math.min(MAX_COLUMN_WIDTH, Math.max(width, columns[i].isRequired ? 0 : "NULL".length)),
+  );
+  const formatRow = (cells: readonly (string | null)[]): string => {
+    const isHeader = cells === names;
+    const paddedCells = cells.map((cell, i) => pad(cell ?? "NULL", widths[i], !isHeader && columns[i].isNumber));
+    return `| ${paddedCells.join(" | ")} |\n`;
+  };
+
+  const border = `+${widths.map((width) => "-".repeat(width + 2)).join("+")}+\n`;
+  yield hasNames ? border + formatRow(names) + border : border;
+  for (const row of rows) yield formatRow(row);
+  yield border;
 }
 
 /** Formats the summary that the interactive client prints after a statement. */
@@ -101,6 +110,104 @@ function summarize({ tag, rows, count, matched, records = 0 }: SqlReply, time: s
   return `Query OK, ${formatRowCount(count ?? records)} affected ${time}\n${inserted}${updated}\n`;
 }
 
+/** A `mysql` client that has logged in. */
+class MysqlClientSession {
+  private readonly isMariadb: boolean;
+  /** Whether the client runs in a terminal, and not in batch mode (`-B`). */
+  private readonly isTerminal: boolean;
+  /** Whether the user types the statements at a prompt. */
+  private readonly isInteractive: boolean;
+
+  constructor(
+    private readonly process: Process,
+    private readonly dialect: SqlDialect,
+    private readonly options: CommandOptions,
+    private readonly channel: SqlChannel,
+    private database: SqlReply["database"],
+  ) {
+    this.isMariadb = dialect.product === "MariaDB";
+    this.isTerminal = isInteractive(process) && !options.has("B");
+    this.isInteractive = this.isTerminal && !options.has("e");
+  }
+
+  /** Runs the statements from `-e`, standard input or the terminal, and returns the exit code. */
+  async run(server: SqlReply["server"]): Promise<number> {
+    const { process, dialect, options } = this;
+    if (!this.isInteractive) {
+      const script = options.has("e") ? options.values("e").join(" ") : process.stdin;
+      return (await this.runInputs(readScript(process, script, IS_POSTGRES))) ?? 0;
+    }
+    await process.stdout.write(
+      `Welcome to the ${dialect.product} monitor.  Commands end with ; or \\g.\nServer version: ${server?.version}, simulated by mockube\n\n`,
+    );
+    await this.runInputs(readTerminal(process, IS_POSTGRES, this.prompt));
+    return writeAndReturn(process.stdout, "Bye\n");
+  }
+
+  private prompt = (pendingSql: string, openQuote: string): string => {
+    if (pendingSql) return `${openQuote || "-"}> `.padStart("mysql> ".length);
+    return this.isMariadb ? `MariaDB [${this.database ?? "(none)"}]> ` : "mysql> ";
+  };
+
+  /** Returns an exit code if the client must exit, or undefined to continue. */
+  private async runInputs(inputs: AsyncIterable<SqlInput>, sourceDepth = 0): Promise<number | undefined> {
+    for await (const input of inputs) {
+      const code = await this.runInput(input, sourceDepth);
+      if (code !== undefined) return code;
+    }
+    return undefined;
+  }
+
+  private async runInput({ sql, command = "", lines }: SqlInput, sourceDepth: number): Promise<number | undefined> {
+    const { process } = this;
+    const [word, argument] = command.split(/\s+/);
+    if (/^(?:exit|quit|\\q)$/i.test(word)) return 0;
+    if (/^source$/i.test(word) && sourceDepth < MAX_SOURCE_DEPTH)
+      return this.runInputs(readScript(process, openInput(process, argument), IS_POSTGRES), sourceDepth + 1);
+
+    const statement = /^use$/i.test(word) ? `USE \`${argument?.replaceAll("`", "")}\`` : sql;
+    // The remaining client commands are `use`, `\g` or `\G` (send), and `\c` (cancel). Plain SQL has no command.
+    const isSupportedCommand = /^(?:use|\\g|\\c|)$/i.test(word);
+    if (isSupportedCommand && (statement === "" || word === "\\c")) return undefined;
+
+    const reply: SqlReply = isSupportedCommand
+      ? await this.query(statement)
+      : { error: { code: "1235 (42000)", message: `the command ${word} is not simulated by mockube` } };
+    this.database = reply.database;
+    await this.printReply(reply, lines[0], word === "\\G");
+
+    const stopsOnError = !this.isInteractive && !this.options.has("f");
+    return reply.error && stopsOnError ? 1 : undefined;
+  }
+
+  private async query(statement: string): Promise<SqlReply> {
+    const reply = await this.channel.query(statement, IS_POSTGRES);
+    return reply ?? clientError(2013, "Lost connection to MySQL server during query");
+  }
+
+  private async printReply(reply: SqlReply, line: number, isVertical: boolean): Promise<void> {
+    const { stdout, stderr } = this.process;
+    if (reply.notice?.startsWith("mockube")) await stderr.write(`${reply.notice}\n`);
+    if (reply.error) {
+      const location = this.isInteractive ? "" : ` at line ${line}`;
+      await stderr.write(`ERROR ${reply.error.code}${location}: ${reply.error.message}\n`);
+      return;
+    }
+    await writeAll(stdout, this.formatRows(reply, isVertical));
+    if (this.isInteractive) await stdout.write(summarize(reply, this.isMariadb ? "(0.000 sec)" : "(0.00 sec)"));
+  }
+
+  private formatRows(reply: SqlReply, isVertical: boolean): Iterable<string> {
+    const { options } = this;
+    if (!reply.rows?.length) return [];
+    // `-N` or a repeated `-s` hides the column names.
+    const hasNames = !options.has("N") && options.values("s").length < 2;
+    if (isVertical || options.has("E")) return formatVertically(reply, hasNames);
+    const isTable = options.has("t") || (this.isTerminal && !options.has("s"));
+    return isTable ? formatTable(reply, hasNames) : formatWithTabs(reply, hasNames, options.has("r"));
+  }
+}
+
 export const mysqlClient =
   (dialect: SqlDialect): Program =>
   async (process) => {
@@ -110,58 +217,12 @@ export const mysqlClient =
     if (options.has("V")) return writeAndReturn(stdout, versionLine("mysql", dialect));
     if (!isMariadb && process.args.some((arg) => /^(?:-p|--password=)./.test(arg)))
       await stderr.write("mysql: [Warning] Using a password on the command line interface can be insecure.\n");
+
     const requestedDatabase = options.rest[0] ?? options.value("D");
-    let { channel, error, server, database } = await connectMysql(process, options, requestedDatabase);
+    const { channel, error, server, database } = await connectMysql(process, options, requestedDatabase);
     if (!channel) return writeAndReturn(stderr, `ERROR ${error?.code}: ${error?.message}\n`, 1);
-    const isTerminal = isInteractive(process) && !options.has("B");
-    const isInteractiveSession = isTerminal && !options.has("e");
-    const style = options.has("t") || (isTerminal && !options.has("s")) ? "table" : "tabs";
-    /** Runs statements. Returns an exit code if the client must exit, or undefined to continue. */
-    const run = async (inputs: AsyncIterable<SqlInput>, depth = 0): Promise<number | undefined> => {
-      for await (const { sql, command = "", lines } of inputs) {
-        const [word, argument] = command.split(/\s+/);
-        if (/^(?:exit|quit|\\q)$/i.test(word)) return 0;
-        if (/^source$/i.test(word) && depth < 20) {
-          const code = await run(readScript(process, openInput(process, argument), false), depth + 1);
-          if (code !== undefined) return code;
-          continue;
-        }
-        const statement = /^use$/i.test(word) ? `USE \`${argument?.replaceAll("`", "")}\`` : sql;
-        // The remaining client commands are `use`, `\g` or `\G` (send), and `\c` (cancel). Plain SQL has no command.
-        const isSupportedCommand = /^(?:use|\\g|\\c|)$/i.test(word);
-        if (isSupportedCommand && (statement === "" || word === "\\c")) continue;
-        const unsupportedReply = {
-          error: { code: "1235 (42000)", message: `the command ${word} is not simulated by mockube` },
-        };
-        const reply: SqlReply = (isSupportedCommand ? await channel.query(statement, false) : unsupportedReply) ?? {
-          error: { code: "2013 (HY000)", message: "Lost connection to MySQL server during query" },
-        };
-        database = reply.database;
-        if (reply.notice?.startsWith("mockube")) await stderr.write(`${reply.notice}\n`);
-        if (reply.error) {
-          await stderr.write(
-            `ERROR ${reply.error.code}${isInteractiveSession ? "" : ` at line ${lines[0]}`}: ${reply.error.message}\n`,
-          );
-          if (!isInteractiveSession && !options.has("f")) return 1;
-          continue;
-        }
-        await writeAll(stdout, formatRows(reply, word === "\\G" || options.has("E") ? "vertical" : style, options));
-        if (isInteractiveSession) await stdout.write(summarize(reply, isMariadb ? "(0.000 sec)" : "(0.00 sec)"));
-      }
-      return undefined;
-    };
-    const prompt = (pending: string, open: string): string => {
-      if (pending) return `${open || "-"}> `.padStart(7);
-      return isMariadb ? `MariaDB [${database ?? "(none)"}]> ` : "mysql> ";
-    };
     try {
-      const script = options.has("e") ? options.values("e").join(" ") : process.stdin;
-      if (!isInteractiveSession) return (await run(readScript(process, script, false))) ?? 0;
-      await stdout.write(
-        `Welcome to the ${dialect.product} monitor.  Commands end with ; or \\g.\nServer version: ${server?.version}, simulated by mockube\n\n`,
-      );
-      await run(readTerminal(process, false, prompt));
-      return await writeAndReturn(stdout, "Bye\n");
+      return await new MysqlClientSession(process, dialect, options, channel, database).run(server);
     } finally {
       channel.close();
     }
@@ -174,22 +235,26 @@ export const mysqladmin =
     const options = readClientOptions(process, "mysqladmin", `${CONNECTION_OPTIONS} s,silent`);
     if (options.has("V")) return writeAndReturn(process.stdout, versionLine(name, dialect));
     const [command = "--help"] = options.rest;
-    if (command !== "ping" && command !== "status")
-      return writeAndReturn(process.stderr, `${name}: ${command} is not simulated by mockube\n`, 1);
+    const rejectCommand = (word: string): Promise<number> =>
+      writeAndReturn(process.stderr, `${name}: ${word} is not simulated by mockube\n`, 1);
+    if (command !== "ping" && command !== "status") return rejectCommand(command);
+
     const { channel, error, server } = await connectMysql(process, options);
     channel?.close();
-    if (!error) {
-      await process.stdout.write(`${command === "ping" ? "mysqld is alive" : `Uptime: ${server?.uptime ?? 0}`}\n`);
-      if (command === "status")
-        await process.stderr.write(`${name}: the other counters are not simulated by mockube\n`);
-      const extraCommand = options.rest.find((word) => word !== command);
-      return extraCommand
-        ? writeAndReturn(process.stderr, `${name}: ${extraCommand} is not simulated by mockube\n`, 1)
-        : 0;
+    if (error) {
+      await process.stderr.write(
+        `${name}: connect to server at '${options.value("h") ?? "localhost"}' failed\nerror: '${error.message}'\n`,
+      );
+      // `ping` succeeds on error 1045 (access denied), because the server did respond.
+      return command === "ping" && error.code.startsWith("1045") ? 0 : 1;
     }
-    await process.stderr.write(
-      `${name}: connect to server at '${options.value("h") ?? "localhost"}' failed\nerror: '${error.message}'\n`,
-    );
-    // `ping` succeeds on error 1045 (access denied), because the server did respond.
-    return command === "ping" && error.code.startsWith("1045") ? 0 : 1;
+
+    if (command === "ping") {
+      await process.stdout.write("mysqld is alive\n");
+    } else {
+      await process.stdout.write(`Uptime: ${server?.uptime ?? 0}\n`);
+      await process.stderr.write(`${name}: the other counters are not simulated by mockube\n`);
+    }
+    const extraCommand = options.rest.find((word) => word !== command);
+    return extraCommand ? rejectCommand(extraCommand) : 0;
   };

@@ -5,7 +5,7 @@
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 
 /** The values that appear in a server's startup and shutdown logs. */
-interface MysqlRun {
+export interface MysqlRun {
   readonly version: string;
   /** The time of the log lines, in milliseconds since the epoch. */
   readonly ms: number;
@@ -145,8 +145,10 @@ const MARIADB_LOG: MysqlLogFormat = {
   },
 };
 
-export const logFormatOf = ({ product, version }: SqlDialect): MysqlLogFormat =>
-  product === "MariaDB" ? MARIADB_LOG : isAtLeast(version, "8") ? MYSQL_8_LOG : MYSQL_5_LOG;
+export function logFormatOf({ product, version }: SqlDialect): MysqlLogFormat {
+  if (product === "MariaDB") return MARIADB_LOG;
+  return isAtLeast(version, "8") ? MYSQL_8_LOG : MYSQL_5_LOG;
+}
 
 export const fullVersion = ({ product, version }: SqlDialect): string =>
   product === "MariaDB" ? `${version}-MariaDB` : version;

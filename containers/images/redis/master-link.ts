@@ -18,6 +18,9 @@ const RECONNECT_MS = 1000;
 /** Thrown if the connection to the master ends, or the master rejects the handshake. */
 class LinkLostError extends Error {}
 
+/** Sends a command to the master, and waits for the reply. */
+type MasterCommandSender = (...args: readonly string[]) => Promise<RedisReply>;
+
 export class ReplicationLink {
   master: MasterAddress | undefined;
   state: LinkState = "connect";
@@ -69,17 +72,13 @@ export class ReplicationLink {
       log("*", "Non blocking connect for SYNC fired the event.");
       await this.replicate(this.connection);
     } catch (error) {
-      if (error instanceof NameError) log("#", "Unable to connect to MASTER: Invalid argument");
-      else if (error instanceof Unreachable) {
-        log("*", "MASTER <-> REPLICA sync started");
-        log("#", `Error condition on socket for SYNC: ${error.message}`);
-      } else if (!(error instanceof LinkLostError || error instanceof RedisError || error instanceof SystemError))
-        throw error;
-      else if (error.message !== "") log("#", error.message);
+      this.logFailure(error);
     } finally {
       this.connection?.stream.destroy();
       this.connection = undefined;
     }
+
+    // The compiler does not know that `replicate` changes the state.
     const wasConnected = (this.state as LinkState) === "connected";
     if (wasConnected) {
       log("*", "Connection with master lost.");
@@ -90,12 +89,24 @@ export class ReplicationLink {
     return wasConnected;
   }
 
-  /**
-   * Performs the handshake (PING, AUTH, REPLCONF and PSYNC), synchronizes, and then applies the master's commands until
-   * the link is lost.
-   */
+  /** Logs why the link failed. Rethrows an unexpected error. */
+  private logFailure(error: unknown): void {
+    const { log } = this.server;
+    if (error instanceof NameError) {
+      log("#", "Unable to connect to MASTER: Invalid argument");
+    } else if (error instanceof Unreachable) {
+      log("*", "MASTER <-> REPLICA sync started");
+      log("#", `Error condition on socket for SYNC: ${error.message}`);
+    } else if (error instanceof LinkLostError || error instanceof RedisError || error instanceof SystemError) {
+      if (error.message !== "") log("#", error.message);
+    } else {
+      throw error;
+    }
+  }
+
+  /** Synchronizes with the master, and then applies the master's commands until the link is lost. */
   private async replicate({ input, output }: ClientConnection): Promise<never> {
-    const { config, log, stream, process } = this.server;
+    const { stream, process } = this.server;
     const reader = new RedisReader();
     const nextReply = async (): Promise<RedisReply> => {
       const reply = await reader.next(input);
@@ -103,26 +114,54 @@ export class ReplicationLink {
       this.lastReceivedAt = process.now();
       return reply;
     };
-    const sendCommand = async (...args: readonly string[]): Promise<RedisReply> => {
+    const sendCommand: MasterCommandSender = async (...args) => {
       await output.write(Buffer.from(encode(args), "latin1"));
       return nextReply();
     };
+
+    await this.handshake(sendCommand);
+    await this.synchronize(sendCommand, nextReply);
+
+    const masterSession = new RedisSession(this.server, 0);
+    masterSession.isMaster = true;
+    for (;;) {
+      // Acknowledge before reading, because the master waits for a first acknowledgement.
+      await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
+      do this.apply(masterSession, await nextReply());
+      while (reader.pendingReplies.length > 0);
+      await process.turn();
+    }
+  }
+
+  private async handshake(sendCommand: MasterCommandSender): Promise<void> {
+    const { config, log } = this.server;
     const pong = await sendCommand("PING");
     if (pong instanceof RedisError && !/^(?:NOAUTH|NOPERM)/.test(pong.message))
       throw new LinkLostError(`Error reply to PING from master: '-${pong.message}'`);
     log("*", "Master replied to PING, replication can continue...");
+
     const user = config.get("masteruser");
     const password = config.get("masterauth");
-    const authReply = password === "" ? undefined : await sendCommand("AUTH", ...(user === "" ? [] : [user]), password);
-    if (authReply instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${authReply.message}`);
+    if (password !== "") {
+      const credentials = user === "" ? [password] : [user, password];
+      const authReply = await sendCommand("AUTH", ...credentials);
+      if (authReply instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${authReply.message}`);
+    }
+
     const portReply = await sendCommand("REPLCONF", "listening-port", config.get("port"));
     if (portReply instanceof RedisError)
       log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${portReply.message}`);
     await sendCommand("REPLCONF", "capa", "eof", "capa", "psync2");
+  }
+
+  /** Sends PSYNC, and performs the full or partial synchronization that the master chooses. */
+  private async synchronize(sendCommand: MasterCommandSender, nextReply: () => Promise<RedisReply>): Promise<void> {
+    const { log, stream } = this.server;
     const position = stream.offset + 1;
     if (stream.hasBacklog) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);
     else log("*", "Partial resynchronization not possible (no cached master)");
     const psyncReply = await sendCommand("PSYNC", ...(stream.hasBacklog ? [stream.id, String(position)] : ["?", "-1"]));
+
     const [syncType, id, offset] = psyncReply instanceof StatusReply ? psyncReply.text.split(" ") : [];
     if (syncType === "FULLRESYNC") this.fullSync(id, Number(offset), await this.receiveSnapshot(nextReply));
     else if (syncType === "CONTINUE") this.partialSync(id);
@@ -134,15 +173,6 @@ export class ReplicationLink {
     }
     this.state = "connected";
     this.downSince = undefined;
-    const masterSession = new RedisSession(this.server, 0);
-    masterSession.isMaster = true;
-    for (;;) {
-      // Acknowledge before reading, because the master waits for a first acknowledgement.
-      await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
-      do this.apply(masterSession, await nextReply());
-      while (reader.pendingReplies.length > 0);
-      await process.turn();
-    }
   }
 
   private async receiveSnapshot(nextReply: () => Promise<RedisReply>): Promise<string> {

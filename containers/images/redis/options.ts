@@ -76,50 +76,85 @@ const CLUSTER_OPTIONS_WITH_VALUE = clusterNames("replicas master-id from to slot
 const CLUSTER_FLAGS = clusterNames("yes simulate replace slave use-empty-masters only-masters only-replicas");
 const NO_AUTH_WARNING = "--no-auth-warning";
 
-/** Parses redis-cli's arguments. Throws with redis-cli's message for an unknown option. */
-export function readOptions(args: readonly string[], env: ReadonlyMap<string, string>): RedisOptions {
+function defaultOptions(env: ReadonlyMap<string, string>): RedisOptions {
   const password = env.get("REDISCLI_AUTH");
-  const clusterOptions = new Map<string, string>();
-  let options: RedisOptions = {
+  return {
     host: "127.0.0.1",
     port: 6379,
     db: 0,
     repeat: 1,
     interval: 0,
     command: [],
-    clusterOptions,
+    clusterOptions: new Map(),
     ...(password ? { password, isSilent: true } : {}),
   };
-  let i = 1;
-  // Options end at the Redis command. After `--cluster`, options and operands can be mixed.
-  for (; args[i]?.startsWith("-") || (options.cluster && i < args.length); i++) {
-    const arg = args[i];
-    if (Object.hasOwn(FLAGS, arg)) options = { ...options, ...FLAGS[arg] };
-    else if (Object.hasOwn(OPTIONS_WITH_VALUE, arg) && i + 1 < args.length)
-      options = { ...options, ...OPTIONS_WITH_VALUE[arg](args[++i]) };
-    else if (arg === CLUSTER || !arg.startsWith("-")) {
-      // Consume all operands up to the next option.
-      const nextOptionIndex = args.findIndex((candidate, at) => at > i && candidate.startsWith("-"));
-      const operandsEnd = nextOptionIndex < 0 ? args.length : nextOptionIndex;
-      const operands = args.slice(arg === CLUSTER ? i + 1 : i, operandsEnd);
-      // Node addresses may come after other options, as in `--cluster create --cluster-yes a:1 b:1`. Keep the operands,
-      // unless the subcommand already has some.
-      const subcommandHasOperands = (options.cluster?.length ?? 0) >= 2;
-      if (!subcommandHasOperands) options = { ...options, cluster: [...(options.cluster ?? []), ...operands] };
-      i = operandsEnd - 1;
-    } else if (CLUSTER_FLAGS.has(arg)) clusterOptions.set(arg.slice(CLUSTER.length + 1), "");
-    else if (CLUSTER_OPTIONS_WITH_VALUE.has(arg) && i + 1 < args.length)
-      clusterOptions.set(arg.slice(CLUSTER.length + 1), args[++i]);
-    else if (arg !== NO_AUTH_WARNING)
-      throw new Error(
-        Object.hasOwn(OPTIONS_WITH_VALUE, arg)
-          ? `Unrecognized option or bad number of args for: '${arg}'`
-          : unsimulatedOrUnknown(`option ${arg}`),
-      );
+}
+
+class RedisArgumentParser {
+  /** The index of the next argument. Index 0 is the program's name. */
+  private position = 1;
+  private readonly clusterOptions = new Map<string, string>();
+
+  constructor(
+    private readonly args: readonly string[],
+    private options: RedisOptions,
+  ) {}
+
+  parse(): RedisOptions {
+    const { args, clusterOptions } = this;
+    // Options end at the Redis command. After `--cluster`, options and operands can be mixed.
+    while (this.hasNext()) {
+      if (this.isAtOption()) this.readOption();
+      else if (this.options.cluster) this.readClusterOperands();
+      else break;
+    }
+
+    this.set({ clusterOptions, command: args.slice(this.position) });
+    if (args.slice(1, this.position).includes(NO_AUTH_WARNING)) this.set({ isSilent: true });
+    return this.options;
   }
-  return {
-    ...options,
-    command: args.slice(i),
-    ...(args.slice(1, i).includes(NO_AUTH_WARNING) ? { isSilent: true } : {}),
-  };
+
+  private hasNext = (): boolean => this.position < this.args.length;
+  private isAtOption = (): boolean => this.args[this.position].startsWith("-");
+  private takeNext = (): string => this.args[this.position++];
+
+  private set(changes: Partial<RedisOptions>): void {
+    this.options = { ...this.options, ...changes };
+  }
+
+  private readOption(): void {
+    const option = this.takeNext();
+    const clusterKey = option.slice(`${CLUSTER}-`.length);
+    if (Object.hasOwn(FLAGS, option)) {
+      this.set(FLAGS[option]);
+    } else if (Object.hasOwn(OPTIONS_WITH_VALUE, option)) {
+      if (!this.hasNext()) throw new Error(`Unrecognized option or bad number of args for: '${option}'`);
+      this.set(OPTIONS_WITH_VALUE[option](this.takeNext()));
+    } else if (option === CLUSTER) {
+      this.readClusterOperands();
+    } else if (CLUSTER_FLAGS.has(option)) {
+      this.clusterOptions.set(clusterKey, "");
+    } else if (CLUSTER_OPTIONS_WITH_VALUE.has(option) && this.hasNext()) {
+      this.clusterOptions.set(clusterKey, this.takeNext());
+    } else if (option !== NO_AUTH_WARNING) {
+      throw new Error(unsimulatedOrUnknown(`option ${option}`));
+    }
+  }
+
+  /** Consumes all operands up to the next option. */
+  private readClusterOperands(): void {
+    const operands: string[] = [];
+    while (this.hasNext() && !this.isAtOption()) operands.push(this.takeNext());
+
+    // Node addresses may come after other options, as in `--cluster create --cluster-yes a:1 b:1`. Keep the operands,
+    // unless the subcommand already has some.
+    const earlierWords = this.options.cluster ?? [];
+    const subcommandHasOperands = earlierWords.length >= 2;
+    if (!subcommandHasOperands) this.set({ cluster: [...earlierWords, ...operands] });
+  }
+}
+
+/** Parses redis-cli's arguments. Throws with redis-cli's message for an unknown option. */
+export function readOptions(args: readonly string[], env: ReadonlyMap<string, string>): RedisOptions {
+  return new RedisArgumentParser(args, defaultOptions(env)).parse();
 }

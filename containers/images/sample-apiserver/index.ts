@@ -49,6 +49,7 @@ function discoveryResponse(path: string): WebResponse | undefined {
   return jsonResponse({ kind: "APIResourceList", apiVersion: "v1", groupVersion: `${GROUP}/${version}`, resources });
 }
 
+/** Parses `/apis/GROUP/VERSION[/namespaces/NAMESPACE]/RESOURCE[/NAME]`. A missing namespace or name is empty. */
 function parsePath(path: string): SampleApiPath | undefined {
   const [, version = "", namespace = "", plural, name = ""] =
     /^\/apis\/wardle\.example\.com\/(\w+)(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/([^/]+))?$/.exec(path) ?? [];
@@ -75,48 +76,51 @@ const toTable = (metadata: object, objects: readonly ApiObject[]): object => ({
   })),
 });
 
-function handleResourceRequest(
-  objects: SampleObjectStore,
-  apiPath: SampleApiPath,
-  { method, query, headers, body }: WebRequest,
-): WebResponse {
-  const { resource, apiVersion, name } = apiPath;
-  const isTable = headers.accept?.includes("as=Table") === true;
-  const parseBody = (): ApiObject => JSON.parse(body.toString()) as ApiObject;
-  if (name === "") {
-    const { items, resourceVersion } = objects.list(apiPath, query.get("labelSelector") ?? "");
-    if (method === "POST") return jsonResponse(objects.create(apiPath, parseBody()), 201);
-    if (method === "DELETE")
-      for (const { metadata } of items)
-        objects.delete({ ...apiPath, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
-    else if (method !== "GET" || query.has("watch"))
-      throw new SampleApiError(
-        405,
-        "MethodNotAllowed",
-        "the server does not allow this method on the requested resource",
-      );
-    return jsonResponse(
-      isTable
-        ? toTable({ resourceVersion }, items)
-        : { kind: `${resource.kind}List`, apiVersion, metadata: { resourceVersion }, items },
+const wantsTable = ({ headers }: WebRequest): boolean => headers.accept?.includes("as=Table") === true;
+const parseBody = ({ body }: WebRequest): ApiObject => JSON.parse(body.toString()) as ApiObject;
+
+function handleCollectionRequest(objects: SampleObjectStore, apiPath: SampleApiPath, request: WebRequest): WebResponse {
+  const { resource, apiVersion } = apiPath;
+  const { method, query } = request;
+  const { items, resourceVersion } = objects.list(apiPath, query.get("labelSelector") ?? "");
+  if (method === "POST") return jsonResponse(objects.create(apiPath, parseBody(request)), 201);
+  if (method === "DELETE") {
+    for (const { metadata } of items)
+      objects.delete({ ...apiPath, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
+  } else if (method !== "GET" || query.has("watch")) {
+    throw new SampleApiError(
+      405,
+      "MethodNotAllowed",
+      "the server does not allow this method on the requested resource",
     );
   }
+
+  if (wantsTable(request)) return jsonResponse(toTable({ resourceVersion }, items));
+  return jsonResponse({ kind: `${resource.kind}List`, apiVersion, metadata: { resourceVersion }, items });
+}
+
+function handleObjectRequest(objects: SampleObjectStore, apiPath: SampleApiPath, request: WebRequest): WebResponse {
+  const { resource, name } = apiPath;
+  const { method, headers } = request;
   if (method === "GET") {
     const found = objects.get(apiPath);
-    return jsonResponse(isTable ? toTable({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
+    const { resourceVersion } = found.metadata;
+    return jsonResponse(wantsTable(request) ? toTable({ resourceVersion }, [found]) : found);
   }
-  if (method === "PUT") return jsonResponse(objects.replace(apiPath, parseBody()));
+  if (method === "PUT") return jsonResponse(objects.replace(apiPath, parseBody(request)));
   if (method === "DELETE") {
     const { uid } = objects.delete(apiPath).metadata;
     return jsonResponse(successStatus({ name, group: GROUP, kind: resource.name, uid }));
   }
+
+  // Any other method is treated as PATCH.
   if (headers["content-type"] !== "application/merge-patch+json")
     throw new SampleApiError(
       415,
       "UnsupportedMediaType",
       "the body of the request was in an unknown format - accepted media types include: application/merge-patch+json",
     );
-  return jsonResponse(objects.patch(apiPath, parseBody()));
+  return jsonResponse(objects.patch(apiPath, parseBody(request)));
 }
 
 function handleRequest(objects: SampleObjectStore, request: WebRequest): WebResponse {
@@ -125,7 +129,8 @@ function handleRequest(objects: SampleObjectStore, request: WebRequest): WebResp
   const apiPath = parsePath(path);
   if (!apiPath) return discoveryResponse(path) ?? notFound();
   try {
-    return handleResourceRequest(objects, apiPath, request);
+    if (apiPath.name === "") return handleCollectionRequest(objects, apiPath, request);
+    return handleObjectRequest(objects, apiPath, request);
   } catch (error) {
     const apiError =
       error instanceof SyntaxError || error instanceof SelectorError

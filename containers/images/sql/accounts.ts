@@ -57,7 +57,8 @@ const findUser = ({ catalog }: SqlContext, account: SqlUser): SqlUser =>
 
 /** Reads options such as PASSWORD or NOLOGIN, and returns the user with them applied. */
 function readAttributes({ tokens }: SqlContext, user: SqlUser): SqlUser {
-  for (let result = user; ; ) {
+  let result = user;
+  for (;;) {
     if (tokens.take("IDENTIFIED WITH")) tokens.next();
     else if (tokens.take("IDENTIFIED BY", "BY", "PASSWORD"))
       result = { ...result, password: hashPassword(tokens.string()) };
@@ -83,6 +84,7 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
   const existing = catalog.get<SqlUser>(userKey(account));
   const isCreation = verb.startsWith("CREATE");
   const user = readAttributes(context, existing ?? { ...account, cannotLogin: verb === "CREATE ROLE" });
+
   // Users may alter their own account, for example its password, unless they add privileges or change LOGIN.
   // `readAttributes` keeps the same `grants` object if it adds none.
   const keepsGrants = user.grants === existing?.grants;
@@ -93,6 +95,7 @@ export function translateUser(context: SqlContext, verb: string, actor: SqlUser)
   const postgresPrivilege = isGranted(user, "ALL") ? "ALL" : "CREATEROLE";
   if (!isAllowedSelfChange && !isGranted(actor, context.isPostgres ? postgresPrivilege : "CREATE USER"))
     fail("needsPrivilege", "CREATE USER", verb.toLowerCase().replace("user", "role"));
+
   // CREATE needs a new account, while ALTER and DROP need an existing one.
   const isPossible = isCreation ? existing === undefined : existing !== undefined;
   if (!isPossible && !existenceClause) fail(isCreation ? "userExists" : "noUser", account.name, account.host);
@@ -120,13 +123,16 @@ function readScopes(context: SqlContext): string[] {
   return objectType === "SCHEMA" ? [`${database}.*`] : [];
 }
 
+/** Reads a privilege of one or more words. `ALL PRIVILEGES` becomes `ALL`, and `REPLICA` its synonym `SLAVE`. */
+function readPrivilege({ tokens }: SqlContext): string {
+  let words = tokens.name().toUpperCase();
+  while (!["ON", ",", "TO"].includes(tokens.key())) words += ` ${tokens.name().toUpperCase()}`;
+  return words.replace(" PRIVILEGES", "").replace(/REPLICA$/, "SLAVE");
+}
+
 export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
   const { tokens } = context;
-  const privileges = tokens.list(() => {
-    let words = tokens.name().toUpperCase();
-    while (!["ON", ",", "TO"].includes(tokens.key())) words += ` ${tokens.name().toUpperCase()}`;
-    return words.replace(" PRIVILEGES", "").replace(/REPLICA$/, "SLAVE");
-  });
+  const privileges = tokens.list(() => readPrivilege(context));
   tokens.expect("ON");
   const scopes = readScopes(context);
   tokens.expect("TO");
@@ -142,29 +148,41 @@ export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
   return { tag: "GRANT", statements: [setEntry(userKey(user), withGrants(user, scopes, privileges))] };
 }
 
+/** Reads the options after a database's name. Returns the owner, if they specify one. */
+function readDatabaseOwner(context: SqlContext): string | undefined {
+  const { tokens } = context;
+  let owner: string | undefined;
+  while (readOption(context) || tokens.take("WITH", "OWNER =", "OWNER")) {
+    const isOwnerNext = ["OWNER", "="].includes(tokens.key(PREVIOUS_TOKEN));
+    if (isOwnerNext) owner = findUser(context, readAccount(context)).name;
+  }
+  return owner;
+}
+
+function mayCreateOrDropDatabase(context: SqlContext, verb: string, actor: SqlUser, name: string): boolean {
+  const [action] = verb.split(" ");
+  if (!context.isPostgres) return isGranted(actor, action, `${name}.*`);
+  const isOwner = context.catalog.get<SqlDatabase>(`database:${name}`)?.owner === actor.name;
+  return isOwner || isGranted(actor, action === "CREATE" ? "CREATEDB" : "ALL");
+}
+
+/** Translates a statement that creates or drops a database. */
 export function translateDatabase(context: SqlContext, verb: string, actor: SqlUser): SqlPlan {
   const { tokens, catalog, isPostgres } = context;
   const isCreation = verb.startsWith("CREATE");
   const existenceClause = isCreation && isPostgres ? undefined : tokens.take("IF NOT EXISTS", "IF EXISTS");
   const name = tokens.name();
   if (name.includes(".")) fail("notSimulated", "a dot in the name of a database");
-  const existing = catalog.get<SqlDatabase>(`database:${name}`);
-  let owner = actor.name;
-  while (readOption(context) || tokens.take("WITH", "OWNER =", "OWNER"))
-    if (tokens.key(PREVIOUS_TOKEN) === "OWNER" || tokens.key(PREVIOUS_TOKEN) === "=")
-      owner = findUser(context, readAccount(context)).name;
-  const isAllowed = isPostgres
-    ? isGranted(actor, isCreation ? "CREATEDB" : "ALL") || existing?.owner === actor.name
-    : isGranted(actor, verb.split(" ")[0], `${name}.*`);
-  if (!isAllowed) fail("databaseDenied", actor.name, actor.host, name);
+  const owner = readDatabaseOwner(context) ?? actor.name;
+  if (!mayCreateOrDropDatabase(context, verb, actor, name)) fail("databaseDenied", actor.name, actor.host, name);
+
   const tag = `${isCreation ? "CREATE" : "DROP"} DATABASE`;
-  const alreadyExists = isCreation && existing !== undefined;
-  const isNothingToDrop = !isCreation && existing === undefined;
-  if (alreadyExists || isNothingToDrop)
-    return existenceClause
-      ? { tag, statements: [], notice: `database "${name}" does not exist, skipping` }
-      : fail(isCreation ? "databaseExists" : "noDatabaseToDrop", name);
+  const exists = catalog.get(`database:${name}`) !== undefined;
+  const isPossible = isCreation ? !exists : exists;
+  if (!isPossible && !existenceClause) fail(isCreation ? "databaseExists" : "noDatabaseToDrop", name);
+  if (!isPossible) return { tag, statements: [], notice: `database "${name}" does not exist, skipping` };
   if (isPostgres && name === context.database) fail("other", "cannot drop the currently open database");
+
   const tables = catalog.list<SqlTable>(`table:${name}.`);
   const statements = [
     ...tables.flatMap(dropStatements),

@@ -58,52 +58,64 @@ function valueOrDefault(context: SqlContext, column: SqlColumn, value?: SqlValue
   return nullMeansCurrentTime ? `coalesce(${sql}, refuse('NULL as the current time'))` : sql;
 }
 
-/**
- * Parses the assignments of an UPDATE, and translates them to SQLite's SQL. `changesRow` is a condition that is true if
- * the SET clause would change the row.
- */
-function readAssignments(
-  context: SqlContext,
-  table: SqlTable,
-): readonly [setClause: string, changesRow: string, assignedValues: string[]] {
+/** Reads the column before the equals sign of an assignment. MySQL also accepts `table.column`. */
+function readAssignedColumn(context: SqlContext, table: SqlTable): SqlColumn {
   const { tokens, scope, isPostgres } = context;
+  if (!isPostgres && tokens.key(1) === ".") {
+    const qualifier = tokens.name();
+    tokens.next();
+    if (qualifier !== scope.sources[0].alias) fail("noColumn", `${qualifier}.${tokens.name()}`, "field list");
+  }
+  return findColumn(context, table, tokens.name());
+}
+
+/** Reads `column = value`, and adds the value's SQL to `values`, which has the earlier assignments of the clause. */
+function readAssignment(context: SqlContext, table: SqlTable, values: Map<SqlColumn, string>): void {
+  const { tokens, scope, isPostgres } = context;
+  const column = readAssignedColumn(context, table);
+  const earlierSql = values.get(column);
+  if (earlierSql && isPostgres) fail("other", `multiple assignments to same column "${column.name}"`);
+  tokens.expect("=");
+
+  // Clear the list, so that it collects only the columns that this assignment reads.
+  scope.used.length = 0;
+  const sql = valueOrDefault(context, column, readValue(context));
+  // Reject the use of a column that was assigned earlier in the clause: MySQL would read its new value, and SQLite
+  // its old one.
+  const isAssigned = (value: SqlValue): boolean => [...values.keys()].some(({ name }) => name === value.name);
+  if (!isPostgres && scope.used.some(({ value }) => isAssigned(value)))
+    fail("notSimulated", "an assignment that uses an earlier one");
+  if (column.isAutoIncrement && sql === "NULL") fail("notSimulated", "resetting an AUTO_INCREMENT column");
+
+  // If a column is assigned twice, the last value wins. The earlier value can still cause an error, so iif()
+  // evaluates it too. If it is NULL and the column is NOT NULL, NULL is written so that the constraint fails.
+  const sqlAfterEarlierNull = column.isRequired ? "NULL" : sql;
+  const combinedSql = earlierSql ? `iif(${earlierSql} IS NULL, ${sqlAfterEarlierNull}, ${sql})` : sql;
+  values.set(column, withColumnCheck(combinedSql, column));
+}
+
+/** The assignments of an UPDATE, in SQLite's SQL. */
+interface TranslatedAssignments {
+  readonly setClause: string;
+  /** A condition that is true if the SET clause would change the row. */
+  readonly changesRow: string;
+  readonly values: string[];
+}
+
+function readAssignments(context: SqlContext, table: SqlTable): TranslatedAssignments {
   const values = new Map<SqlColumn, string>();
-  tokens.list(() => {
-    // MySQL also accepts `table.column` before the equals sign.
-    if (!isPostgres && tokens.key(1) === ".") {
-      const qualifier = tokens.name();
-      tokens.next();
-      if (qualifier !== scope.sources[0].alias) fail("noColumn", `${qualifier}.${tokens.name()}`, "field list");
-    }
-    const column = findColumn(context, table, tokens.name());
-    const earlierSql = values.get(column);
-    if (earlierSql && isPostgres) fail("other", `multiple assignments to same column "${column.name}"`);
-    tokens.expect("=");
-    // Clear the list, so that it collects only the columns that this assignment reads.
-    scope.used.length = 0;
-    const sql = valueOrDefault(context, column, readValue(context));
-    // Reject the use of a column that was assigned earlier in the clause: MySQL would read its new value, and SQLite
-    // its old one.
-    if (!isPostgres && scope.used.some(({ value }) => [...values.keys()].some(({ name }) => name === value.name)))
-      fail("notSimulated", "an assignment that uses an earlier one");
-    if (column.isAutoIncrement && sql === "NULL") fail("notSimulated", "resetting an AUTO_INCREMENT column");
-    // If a column is assigned twice, the last value wins. The earlier value can still cause an error, so iif()
-    // evaluates it too. If it is NULL and the column is NOT NULL, NULL is written so that the constraint fails.
-    const sqlAfterEarlierNull = column.isRequired ? "NULL" : sql;
-    values.set(
-      column,
-      withColumnCheck(earlierSql ? `iif(${earlierSql} IS NULL, ${sqlAfterEarlierNull}, ${sql})` : sql, column),
-    );
-  });
+  context.tokens.list(() => readAssignment(context, table, values));
   const changeConditions = [...values].map(([{ name, type }, newValue]) => {
     // Compare floats as text, so that -0 differs from 0.
     const comparable = (sql: string): string => (type.kind === "float" ? asText({ sql, type: FLOAT }) : sql);
     return `${comparable(quoteName(name))} COLLATE BINARY IS NOT ${comparable(newValue)}`;
   });
-  for (const column of table.columns)
+
+  for (const column of table.columns) {
     if (column.onUpdate && !values.has(column)) values.set(column, withColumnCheck(column.onUpdate, column));
+  }
   const assignments = [...values].map(([{ name }, sql]) => `${quoteName(name)} = ${sql}`);
-  return [`SET ${assignments}`, changeConditions.join(" OR "), [...values.values()]];
+  return { setClause: `SET ${assignments}`, changesRow: changeConditions.join(" OR "), values: [...values.values()] };
 }
 
 /** Whether translated SQL has a subquery on the table. A translated FROM clause has the form `table AS alias`. */
@@ -158,24 +170,10 @@ function readSelectedRows(context: SqlContext, target: InsertTarget): string {
   return `WITH selected AS MATERIALIZED (${query.sql}) SELECT ${values} FROM selected`;
 }
 
-export function translateInsert(context: SqlContext): SqlPlan {
-  const { tokens } = context;
-  context.scope.isStrict = true;
-  const ignoresDuplicates = !context.isPostgres && tokens.take("IGNORE");
-  tokens.expect("INTO");
-  const table = findTable(context, readTableName(context), "INSERT");
-  const hasColumnList = !tokens.take("( )") && tokens.key() === "(" && tokens.key(1) !== "SELECT";
-  const targetColumns = hasColumnList ? tokens.names().map((name) => findColumn(context, table, name)) : table.columns;
-  if (new Set(targetColumns).size < targetColumns.length) fail("other", "a column is specified more than once");
-  const rows = tokens.take("VALUES", "VALUE")
-    ? readRows(context, { columns: targetColumns, hasColumnList })
-    : undefined;
-  const source = rows ? `VALUES ${rows}` : readSelectedRows(context, { columns: targetColumns, hasColumnList });
-  // In MySQL, a subquery in a later row sees the rows that the statement has already inserted. That is not simulated.
-  if (!context.isPostgres && rows?.slice(1).some((row) => readsTable(row, table)))
-    fail("notSimulated", "a subquery on the target table after the first row of VALUES");
+/** Returns the SQL for the value of each column of `table`, in an INSERT that supplies only `targetColumns`. */
+function insertedValues(context: SqlContext, table: SqlTable, targetColumns: readonly SqlColumn[]): string[] {
   const keepsZero = /NO_AUTO_VALUE_ON_ZERO/i.test(String(context.constant("@@sql_mode")));
-  const values = table.columns.map((column) => {
+  return table.columns.map((column) => {
     // SQLite names the columns of VALUES column1, column2 and so on
     const value = targetColumns.includes(column)
       ? `column${targetColumns.indexOf(column) + 1}`
@@ -185,13 +183,36 @@ export function translateInsert(context: SqlContext): SqlPlan {
     const explicitId = keepsZero ? withColumnCheck(value, column) : `nullif(${withColumnCheck(value, column)}, 0)`;
     return `convert_or_refuse(next_id(ifnull(${explicitId}, '')), ${typeText(column.type)})`;
   });
+}
+
+function readConflictClause({ tokens }: SqlContext): string {
+  if (!tokens.take("ON CONFLICT")) return "";
+  const conflictColumns = tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : "";
+  return ` ON CONFLICT ${conflictColumns} ${tokens.expect("DO NOTHING")}`;
+}
+
+export function translateInsert(context: SqlContext): SqlPlan {
+  const { tokens } = context;
+  context.scope.isStrict = true;
+  const ignoresDuplicates = !context.isPostgres && tokens.take("IGNORE");
+  tokens.expect("INTO");
+  const table = findTable(context, readTableName(context), "INSERT");
+  const hasEmptyColumnList = tokens.take("( )");
+  const hasColumnList = !hasEmptyColumnList && tokens.key() === "(" && tokens.key(1) !== "SELECT";
+  const targetColumns = hasColumnList ? tokens.names().map((name) => findColumn(context, table, name)) : table.columns;
+  if (new Set(targetColumns).size < targetColumns.length) fail("other", "a column is specified more than once");
+
+  const target: InsertTarget = { columns: targetColumns, hasColumnList };
+  const rows = tokens.take("VALUES", "VALUE") ? readRows(context, target) : undefined;
+  const source = rows ? `VALUES ${rows}` : readSelectedRows(context, target);
+  // In MySQL, a subquery in a later row sees the rows that the statement has already inserted. That is not simulated.
+  if (!context.isPostgres && rows?.slice(1).some((row) => readsTable(row, table)))
+    fail("notSimulated", "a subquery on the target table after the first row of VALUES");
+
+  const values = insertedValues(context, table, targetColumns);
+  const conflictClause = ignoresDuplicates ? " ON CONFLICT DO NOTHING" : readConflictClause(context);
   // Without a WHERE clause, SQLite would parse the ON of ON CONFLICT as a join condition.
-  let sql = `INSERT INTO ${sqliteName(table)} SELECT ${values} FROM (${source}) WHERE TRUE`;
-  if (ignoresDuplicates) sql += " ON CONFLICT DO NOTHING";
-  else if (tokens.take("ON CONFLICT")) {
-    const conflictColumns = tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : "";
-    sql += ` ON CONFLICT ${conflictColumns} ${tokens.expect("DO NOTHING")}`;
-  }
+  const sql = `INSERT INTO ${sqliteName(table)} SELECT ${values} FROM (${source}) WHERE TRUE${conflictClause}`;
   addToScope(context, table);
   return planWithReturning(context, "INSERT", table, sql, rows?.length);
 }
@@ -201,11 +222,12 @@ export function translateUpdate(context: SqlContext): SqlPlan {
   addToScope(context, table, readAlias(context));
   context.scope.isStrict = true;
   context.tokens.expect("SET");
-  const [assignments, changesRow, values] = readAssignments(context, table);
+  const { setClause, changesRow, values } = readAssignments(context, table);
   const where = readCondition(context, "WHERE") || " WHERE TRUE";
+
   // With a FROM clause, SQLite computes all new rows first, so subqueries do not see the statement's own changes.
-  const from = readsTable(assignments + where, table) ? " FROM (SELECT 1)" : "";
-  const sql = `UPDATE ${sqliteName(table)} ${assignments}${from}${where}`;
+  const from = readsTable(setClause + where, table) ? " FROM (SELECT 1)" : "";
+  const sql = `UPDATE ${sqliteName(table)} ${setClause}${from}${where}`;
   if (context.isPostgres) {
     const plan = planWithReturning(context, "UPDATE", table, sql);
     return { ...plan, statements: [...constantChecks(context, values), ...plan.statements] };
@@ -240,6 +262,7 @@ export function explainViolation(
 ): SqlError {
   if (String(error.values[0]).startsWith("misuse of aggregate") && /\(\s*SELECT/i.test(tokens.text))
     return new SqlError("notSimulated", "an aggregate in this part of a nested query");
+
   const [, kind, detail = ""] =
     /^(UNIQUE|NOT NULL|CHECK|FOREIGN KEY) constraint failed(?:: (.*))?$/.exec(String(error.values[0])) ?? [];
   if (!table || error.kind !== "other" || !kind) return error;
@@ -250,6 +273,7 @@ export function explainViolation(
   // SQLite does not say which side of the foreign key failed, so infer it from the statement and the table.
   if (kind === "FOREIGN KEY")
     return new SqlError(tag === "DELETE" || table.parents.length === 0 ? "hasChildren" : "noParent", table.name);
+
   // The remaining case is UNIQUE. Find the unique index with exactly these columns.
   const index = table.indexes.find(({ kind, columns }) => kind !== "INDEX" && `${columns}` === `${names}`);
   const values = names

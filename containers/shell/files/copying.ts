@@ -103,10 +103,10 @@ async function copyFile(
 function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
   // Check the path itself if it exists, and otherwise its parent.
   const pathToCheck = files.kind(path) ? path : path.replace(/\/+$/, "").replace(/[^/]+$/, "") || ".";
-  return (
-    files.kind(pathToCheck) !== undefined &&
-    `${files.real(pathToCheck)}/`.startsWith(`${files.real(folder).replace(/\/$/, "")}/`)
-  );
+  if (files.kind(pathToCheck) === undefined) return false;
+  const realPath = files.real(pathToCheck);
+  const realFolder = files.real(folder).replace(/\/$/, "");
+  return `${realPath}/`.startsWith(`${realFolder}/`);
 }
 
 /** Copies a directory recursively. `existing` describes the existing target, if any. */
@@ -126,17 +126,24 @@ async function copyFolder(
     await printError(process, problem);
     return 1;
   }
+
   const names = await tryOrReport(process, `can't create directory '${to}'`, () => {
     // Give the owner full access while the folder is filled. Its final mode is set below.
     if (!existing) files.makeFolder(to, stat.mode | 0o700);
     return files.names(from);
   });
-  let code = names ? 0 : 1;
-  if (names && options.foldersFirst) await options.onCopied?.(from, to);
-  for (const name of names ?? []) code = Math.max(code, await copy(process, join(from, name), join(to, name), options));
-  if (names && !options.foldersFirst) await options.onCopied?.(from, to);
+  if (!names) {
+    if (options.preserve) preserveAttributes(files, to, stat);
+    return 1;
+  }
+
+  let code = 0;
+  if (options.foldersFirst) await options.onCopied?.(from, to);
+  for (const name of names) code = Math.max(code, await copy(process, join(from, name), join(to, name), options));
+  if (!options.foldersFirst) await options.onCopied?.(from, to);
+
   if (options.preserve) preserveAttributes(files, to, stat);
-  else if (!existing && names) files.setMode(to, stat.mode & ~files.umask);
+  else if (!existing) files.setMode(to, stat.mode & ~files.umask);
   return code;
 }
 
@@ -166,11 +173,15 @@ export async function copy(process: Process, from: string, to: string, options: 
   if (!target) return 1;
   const { existing } = target;
   if (stat.kind === "directory") return copyFolder(process, from, to, { stat, existing }, options);
-  if (existing && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from)) {
+
+  const isSameFile =
+    existing && files.kind(to) && files.stat(to).inode === stat.inode && files.real(to) === files.real(from);
+  if (isSameFile) {
     await printError(process, `'${from}' and '${to}' are the same file`);
     return 1;
   }
   if (existing && (options.noClobber || (options.newer && existing.modified >= stat.modified))) return 0;
+
   await options.onCopied?.(from, to);
   if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
   const isCreated = await tryOrReport(
@@ -211,28 +222,31 @@ async function removeFolder(process: Process, path: string, options: RemoveOptio
   return code;
 }
 
-/** Removes one path, and prints errors. Returns an exit code. */
-export async function remove(process: Process, path: string, options: RemoveOptions): Promise<number> {
+async function removeOrThrow(process: Process, path: string, options: RemoveOptions): Promise<number> {
   const { files } = process;
-  await process.turn();
-  const code = await tryOrReport(process, `can't remove '${path}'`, async () => {
-    const stat = lstatIfExists(files, path);
-    if (!stat && options.force) return 0;
-    if (!stat) throw new SystemError("ENOENT");
-    if (stat.kind === "directory" && options.recursive) return removeFolder(process, path, options);
-    if (stat.kind === "directory" && options.emptyFolders) {
-      files.removeFolder(path);
-      await options.onRemoved?.(path, true);
-      return 0;
-    }
-    if (stat.kind === "directory") {
+  const stat = lstatIfExists(files, path);
+  if (!stat && options.force) return 0;
+  if (!stat) throw new SystemError("ENOENT");
+
+  const isFolder = stat.kind === "directory";
+  if (isFolder) {
+    if (options.recursive) return removeFolder(process, path, options);
+    if (!options.emptyFolders) {
       await printError(process, `'${path}' is a directory`);
       return 1;
     }
+    files.removeFolder(path);
+  } else {
     if (options.ask && !(await options.ask(`remove '${path}'? `))) return 0;
     files.remove(path);
-    await options.onRemoved?.(path, false);
-    return 0;
-  });
+  }
+  await options.onRemoved?.(path, isFolder);
+  return 0;
+}
+
+/** Removes one path, and prints errors. Returns an exit code. */
+export async function remove(process: Process, path: string, options: RemoveOptions): Promise<number> {
+  await process.turn();
+  const code = await tryOrReport(process, `can't remove '${path}'`, () => removeOrThrow(process, path, options));
   return code ?? 1;
 }

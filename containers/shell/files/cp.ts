@@ -1,5 +1,5 @@
-import type { Program } from "../../program.js";
-import { readOptions, UsageError } from "../options.js";
+import type { Process, Program } from "../../program.js";
+import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { confirm } from "./confirm.js";
 import { baseName, type CopyFileOptions, copy, join, lstatIfExists, parentOf } from "./copying.js";
@@ -11,13 +11,14 @@ const OPTIONS = `
   t,target-directory: u,update v,verbose --parents RdH
 `;
 
-export const cp: Program = async (process) => {
-  const options = readOptions(process.args, OPTIONS);
-  const { files } = process;
-  const { sources, destination, isFolder: intoFolder } = sourcesAndTarget(process, options);
-  if (options.has("T") && sources.length > 1) throw new UsageError("too many arguments");
+function requestedLinkType(options: CommandOptions): CopyFileOptions["link"] {
+  if (options.has("l")) return "hard";
+  return options.has("s") ? "soft" : undefined;
+}
+
+function toCopyOptions({ files, stdout }: Process, options: CommandOptions): CopyFileOptions {
   const recursive = options.has("a") || options.has("r") || options.has("R");
-  const copyOptions: CopyFileOptions = {
+  return {
     recursive,
     follow: options.has("L") || !(recursive || options.has("d") || options.has("P")),
     preserve: options.has("a") || options.has("p"),
@@ -25,23 +26,28 @@ export const cp: Program = async (process) => {
     foldersFirst: isGnu(files),
     noClobber: options.has("n"),
     newer: options.has("u"),
-    ...(options.has("l") ? { link: "hard" } : options.has("s") ? { link: "soft" } : {}),
-    ...(options.has("v") ? { onCopied: (from, to) => process.stdout.write(`'${from}' -> '${to}'\n`) } : {}),
+    link: requestedLinkType(options),
+    onCopied: options.has("v") ? (from, to) => stdout.write(`'${from}' -> '${to}'\n`) : undefined,
   };
+}
+
+export const cp: Program = async (process) => {
+  const options = readOptions(process.args, OPTIONS);
+  const { files } = process;
+  const { sources, destination, isFolder: intoFolder } = sourcesAndTarget(process, options);
+  if (options.has("T") && sources.length > 1) throw new UsageError("too many arguments");
+  const copyOptions = toCopyOptions(process, options);
+  const targetOf = (from: string): string => {
+    if (options.has("parents")) return join(destination, from);
+    return intoFolder ? join(destination, baseName(from)) : destination;
+  };
+
   let code = 0;
   for (const from of sources) {
-    const to = options.has("parents")
-      ? join(destination, from)
-      : intoFolder
-        ? join(destination, baseName(from))
-        : destination;
+    const to = targetOf(from);
     if (options.has("parents")) makeFolders(files, parentOf(to));
-    if (
-      options.has("i") &&
-      lstatIfExists(files, to)?.kind === "file" &&
-      !(await confirm(process, `overwrite '${to}'? `))
-    )
-      continue;
+    const mustAsk = options.has("i") && lstatIfExists(files, to)?.kind === "file";
+    if (mustAsk && !(await confirm(process, `overwrite '${to}'? `))) continue;
     code = Math.max(code, await copy(process, from, to, copyOptions));
   }
   return code;

@@ -11,6 +11,18 @@ const OPERAND_NAMES = ["if", "of", "bs", "ibs", "obs", "count", "skip", "seek", 
 /** The maximum block size. It is limited because a whole block is held in memory. */
 const MAX_BLOCK_SIZE = 64 * 1024 * 1024;
 
+interface DdOutput {
+  write(bytes: Uint8Array): void | Promise<void>;
+  close(): void;
+}
+
+/** What has been copied. */
+interface DdTotals {
+  fullBlocks: number;
+  partialBlocks: number;
+  bytes: number;
+}
+
 function parseOperands(args: readonly string[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>();
   for (const word of args.slice(1)) {
@@ -46,17 +58,33 @@ async function* readBlocks(process: Process, path: string, size: number): AsyncG
 }
 
 /** Opens the output at the seek offset. The file is truncated there, unless `conv=notrunc` is given. */
-function openOutput(
-  process: Process,
-  path: string | undefined,
-  offset: number,
-  keepsRest: boolean,
-): { write(bytes: Uint8Array): void | Promise<void>; close(): void } {
+function openOutput(process: Process, path: string | undefined, offset: number, keepsRest: boolean): DdOutput {
   if (path === undefined || path.startsWith("/dev/")) return openOutputFile(process, path ?? "-");
   const handle = process.files.open(path, { write: true, create: true });
   if (!keepsRest) handle.truncate(offset);
   handle.seek(offset);
   return handle;
+}
+
+async function copyBlocks(
+  process: Process,
+  source: string,
+  output: DdOutput,
+  { blockSize, skip, maxBlocks }: { blockSize: number; skip: number; maxBlocks: number },
+): Promise<DdTotals> {
+  const totals: DdTotals = { fullBlocks: 0, partialBlocks: 0, bytes: 0 };
+  if (maxBlocks <= 0) return totals;
+
+  let blocksRead = 0;
+  for await (const block of readBlocks(process, source, blockSize)) {
+    if (blocksRead++ < skip) continue;
+    await output.write(block);
+    totals.bytes += block.length;
+    if (block.length === blockSize) totals.fullBlocks++;
+    else totals.partialBlocks++;
+    if (totals.fullBlocks + totals.partialBlocks >= maxBlocks) break;
+  }
+  return totals;
 }
 
 export const dd: Program = async (process) => {
@@ -69,26 +97,20 @@ export const dd: Program = async (process) => {
   const maxBlocks = numberOperand("count", Number.POSITIVE_INFINITY);
   const skip = numberOperand("skip", 0);
   const seek = numberOperand("seek", 0);
+
   const startTime = process.now();
   const source = operands.get("if") ?? "-";
   const path = operands.get("of");
   if (source !== "-" && !source.startsWith("/dev/") && !process.files.kind(source))
     throw new UsageError(`can't open '${source}': ${new SystemError("ENOENT").message}`);
   const output = openOutput(process, path, seek * blockSize, /notrunc/.test(operands.get("conv") ?? ""));
-  let fullBlocks = 0;
-  let partialBlocks = 0;
-  let bytes = 0;
-  let blocksRead = 0;
-  if (maxBlocks > 0)
-    for await (const block of readBlocks(process, source, blockSize)) {
-      if (blocksRead++ < skip) continue;
-      await output.write(block);
-      bytes += block.length;
-      if (block.length === blockSize) fullBlocks++;
-      else partialBlocks++;
-      if (fullBlocks + partialBlocks >= maxBlocks) break;
-    }
+  const { fullBlocks, partialBlocks, bytes } = await copyBlocks(process, source, output, {
+    blockSize,
+    skip,
+    maxBlocks,
+  });
   output.close();
+
   const status = operands.get("status");
   if (status === "none") return 0;
   await process.stderr.write(`${fullBlocks}+${partialBlocks} records in\n${fullBlocks}+${partialBlocks} records out\n`);
@@ -124,7 +146,9 @@ export const truncate: Program = async (process) => {
     if (options.has("c") && !process.files.kind(path)) return;
     const handle = process.files.open(path, { write: true, create: true });
     const oldSize = handle.stat().size;
-    handle.truncate(sign === "+" ? oldSize + size : sign === "-" ? Math.max(0, oldSize - size) : size);
+    if (sign === "+") handle.truncate(oldSize + size);
+    else if (sign === "-") handle.truncate(Math.max(0, oldSize - size));
+    else handle.truncate(size);
     handle.close();
   });
 };

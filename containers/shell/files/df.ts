@@ -11,6 +11,7 @@ const TYPE_COLUMN = 1;
 const MOUNT_POINT_COLUMN = 6;
 
 const blockSize = (options: CommandOptions): number => (options.has("m") ? 1024 ** 2 : 1024);
+const blockHeading = (options: CommandOptions): string => (options.has("m") ? "1M-blocks" : "1K-blocks");
 
 /** Returns the used percentage. GNU rounds up, and busybox rounds to the nearest integer. */
 function usedPercent({ size, used }: MountInfo, round: (value: number) => number): number {
@@ -21,7 +22,7 @@ function usedPercent({ size, used }: MountInfo, round: (value: number) => number
 function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
     (options.has("h") ? formatHumanSize(bytes) : String(Math.ceil(bytes / blockSize(options)))).padStart(9);
-  const sizeHeading = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
+  const sizeHeading = options.has("h") ? "     Size" : blockHeading(options);
   const typeHeading = options.has("T") ? "Type       " : "";
   const percentHeading = options.has("P") ? "Capacity" : "Use%";
   const headings = `Filesystem           ${typeHeading}${sizeHeading}      Used Available ${percentHeading} Mounted on\n`;
@@ -31,22 +32,26 @@ function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOption
       mount.device.length > 20 && !options.has("P") ? `${mount.device}\n${" ".repeat(20)}` : mount.device.padEnd(20);
     const free = Math.max(0, mount.size - mount.used);
     const numbers = [mount.size, mount.used, free].map(size).join(" ");
-    return `${device} ${options.has("T") ? mount.type.padEnd(11) : ""}${numbers} ${String(usedPercent(mount, Math.round)).padStart(3)}% ${mount.path}\n`;
+    const type = options.has("T") ? mount.type.padEnd(11) : "";
+    const percent = String(usedPercent(mount, Math.round)).padStart(3);
+    return `${device} ${type}${numbers} ${percent}% ${mount.path}\n`;
   });
   return headings + rows.join("");
+}
+
+function gnuSizeHeading(options: CommandOptions): string {
+  if (options.has("h")) return "Size";
+  return options.has("P") ? "1024-blocks" : blockHeading(options);
 }
 
 /** Formats the table as GNU's `df` does, with columns sized to their contents. */
 function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
     options.has("h") ? formatGnuSize(bytes) : String(Math.ceil(bytes / blockSize(options)));
-  const sizeHeading = options.has("h")
-    ? "Size"
-    : `${options.has("P") ? "1024" : options.has("m") ? "1M" : "1K"}-blocks`;
   const headings = [
     "Filesystem",
     "Type",
-    sizeHeading,
+    gnuSizeHeading(options),
     "Used",
     options.has("h") ? "Avail" : "Available",
     options.has("P") ? "Capacity" : "Use%",
@@ -64,6 +69,7 @@ function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): 
       path,
     ];
   });
+
   const minWidths = [14, 4, 5, 5, 5, 4, 0];
   const table = [headings, ...rows];
   const widths = minWidths.map((width, i) => Math.max(width, ...table.map((row) => row[i].length)));
@@ -95,7 +101,9 @@ export const df: Program = async (process) => {
   const validMounts = mounts
     .filter((mount) => mount !== undefined)
     .map((mount) => ({ ...mount, used: roundUpToBlocks(mount.used) }));
-  if (validMounts.length > 0 || options.rest.length === 0)
-    await process.stdout.write((isGnu(process.files) ? formatGnuTable : formatBusyboxTable)(validMounts, options));
+  if (validMounts.length > 0 || options.rest.length === 0) {
+    const formatTable = isGnu(process.files) ? formatGnuTable : formatBusyboxTable;
+    await process.stdout.write(formatTable(validMounts, options));
+  }
   return validMounts.length < mounts.length ? 1 : 0;
 };

@@ -1,3 +1,4 @@
+import type { Stat } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
 import { tryOrReport } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
@@ -19,18 +20,30 @@ class DiskUsage {
     return String(options.has("b") ? bytes : Math.ceil(bytes / (options.has("m") ? 1024 ** 2 : 1024)));
   }
 
+  /** The size of an entry, not counting the contents of a folder. */
+  private ownSize({ kind, size }: Stat): number {
+    if (this.options.has("b")) return size;
+    return kind === "link" ? 0 : roundUpToBlocks(size);
+  }
+
+  private shouldPrint(depth: number, isFolder: boolean): boolean {
+    const maxDepth = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);
+    const isOperand = depth === 0;
+    return depth <= maxDepth && (isFolder || isOperand || this.options.has("a"));
+  }
+
   /** Returns the size of a file or tree in bytes, and prints the lines that the options ask for. */
   async measure(path: string, depth = 0): Promise<number> {
     const { files } = this.process;
     await this.process.turn();
     const sum = await tryOrReport(this.process, path, async () => {
       const stat = files.lstat(path);
-      let bytes = this.options.has("b") ? stat.size : stat.kind === "link" ? 0 : roundUpToBlocks(stat.size);
+      let bytes = this.ownSize(stat);
       const isFolder = stat.kind === "directory";
-      if (isFolder) for (const name of files.names(path)) bytes += await this.measure(join(path, name), depth + 1);
-      const maxDepth = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);
-      if (depth <= maxDepth && (isFolder || depth === 0 || this.options.has("a")))
-        await this.process.stdout.write(`${this.formatSize(bytes)}\t${path}\n`);
+      if (isFolder) {
+        for (const name of files.names(path)) bytes += await this.measure(join(path, name), depth + 1);
+      }
+      if (this.shouldPrint(depth, isFolder)) await this.process.stdout.write(`${this.formatSize(bytes)}\t${path}\n`);
       return bytes;
     });
     if (sum === undefined) this.code = 1;

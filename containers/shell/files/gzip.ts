@@ -7,6 +7,7 @@ import { openInput, openOutputFile, readChunks } from "../streams.js";
 import { streamThroughZlib, ZipError } from "./zip.js";
 
 const OPTIONS = "c,stdout d,decompress,uncompress f,force k,keep t,test q,quiet v,verbose 1,fast 9,best n2345678";
+const DEFAULT_LEVEL = 6;
 
 /** Decompressing turns `x.gz` into `x`, and `x.tgz` into `x.tar`. */
 const outputPath = (path: string, decompress: boolean): string =>
@@ -14,7 +15,8 @@ const outputPath = (path: string, decompress: boolean): string =>
 
 async function convert(process: Process, path: string, options: CommandOptions, decompress: boolean): Promise<void> {
   const input = openInput(process, path);
-  const engine = decompress ? createGunzip() : createGzip({ level: Number([..."123456789"].find(options.has) ?? 6) });
+  const level = Number([..."123456789"].find(options.has) ?? DEFAULT_LEVEL);
+  const engine = decompress ? createGunzip() : createGzip({ level });
   // `-` is stdout.
   const target = path === "-" || options.has("c") ? "-" : outputPath(path, decompress);
   const output = options.has("t") ? { write: async () => {}, close: () => {} } : openOutputFile(process, target);
@@ -25,6 +27,7 @@ async function convert(process: Process, path: string, options: CommandOptions, 
     output.close();
   }
   if (target === "-" || options.has("t")) return;
+
   const { files } = process;
   const { mode, modified } = files.stat(path);
   files.setMode(target, mode);
@@ -32,37 +35,50 @@ async function convert(process: Process, path: string, options: CommandOptions, 
   if (!options.has("k")) files.remove(path);
 }
 
-const createGzipCommand =
-  (impliedFlags: string): Program =>
-  async (process) => {
-    const options = readOptions(
-      [...process.args.slice(0, 1), ...(impliedFlags === "" ? [] : [`-${impliedFlags}`]), ...process.args.slice(1)],
-      OPTIONS,
-    );
-    const decompress = options.has("d") || options.has("t");
-    let code = 0;
-    for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
-      const hasGzipSuffix = /\.t?gz$/.test(path);
-      const target = outputPath(path, decompress);
-      let problem: string | undefined;
-      const writesFile = path !== "-" && !options.has("c") && !options.has("t");
-      if (writesFile && decompress && !hasGzipSuffix) problem = `${path}: unknown suffix - ignored`;
-      else if (writesFile && !options.has("f") && process.files.kind(target))
-        problem = `can't open '${target}': File exists`;
-      try {
-        if (problem) {
-          await printError(process, problem);
-          code = 1;
-        } else await convert(process, path, options, decompress);
-      } catch (error) {
-        if (!(error instanceof ZipError || error instanceof SystemError)) throw error;
-        await printError(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`);
-        code = 1;
-      }
+/** Returns the reason why the output file for `path` must not be written, if there is one. */
+function findOutputProblem(
+  { files }: Process,
+  path: string,
+  options: CommandOptions,
+  decompress: boolean,
+): string | undefined {
+  const writesFile = path !== "-" && !options.has("c") && !options.has("t");
+  if (!writesFile) return undefined;
+  const hasGzipSuffix = /\.t?gz$/.test(path);
+  if (decompress && !hasGzipSuffix) return `${path}: unknown suffix - ignored`;
+  const target = outputPath(path, decompress);
+  return !options.has("f") && files.kind(target) ? `can't open '${target}': File exists` : undefined;
+}
+
+/** Compresses or decompresses one file, and prints errors. Returns an exit code. */
+async function convertOrReport(process: Process, path: string, options: CommandOptions): Promise<number> {
+  const decompress = options.has("d") || options.has("t");
+  const problem = findOutputProblem(process, path, options, decompress);
+  try {
+    if (problem) {
+      await printError(process, problem);
+      return 1;
     }
+    await convert(process, path, options, decompress);
+    return 0;
+  } catch (error) {
+    if (!(error instanceof ZipError || error instanceof SystemError)) throw error;
+    await printError(process, error instanceof ZipError ? error.message : `${path}: ${error.message}`);
+    return 1;
+  }
+}
+
+const createGzipCommand =
+  (...impliedFlags: readonly string[]): Program =>
+  async (process) => {
+    const [name, ...args] = process.args;
+    const options = readOptions([name, ...impliedFlags, ...args], OPTIONS);
+    const paths = options.rest.length > 0 ? options.rest : ["-"];
+    let code = 0;
+    for (const path of paths) code = Math.max(code, await convertOrReport(process, path, options));
     return code;
   };
 
-export const gzip = createGzipCommand("");
-export const gunzip = createGzipCommand("d");
-export const zcat = createGzipCommand("dc");
+export const gzip = createGzipCommand();
+export const gunzip = createGzipCommand("-d");
+export const zcat = createGzipCommand("-dc");

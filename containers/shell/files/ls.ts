@@ -87,16 +87,16 @@ function typeIndicator({ kind, mode }: Stat, options: CommandOptions): string {
   return mode & ANY_EXECUTE ? "*" : "";
 }
 
-/**
- * Returns the ANSI colour code for a file, or undefined if GNU does not colour it. Sources: ls.c in coreutils and
- * busybox.
- */
-function colourOf({ kind, mode, pipe }: Stat, isGnu: boolean): string | undefined {
-  if (kind === "link") return isGnu ? "01;36" : "1;36";
-  if (!isGnu) {
-    if (kind === "directory") return "1;34";
-    return mode & ANY_EXECUTE ? "1;32" : "0;0";
-  }
+/** Returns the ANSI colour code for a file. Source: ls.c in busybox. */
+function busyboxColourOf({ kind, mode }: Stat): string {
+  if (kind === "link") return "1;36";
+  if (kind === "directory") return "1;34";
+  return mode & ANY_EXECUTE ? "1;32" : "0;0";
+}
+
+/** Returns the ANSI colour code for a file, or undefined if it is not coloured. Source: ls.c in coreutils. */
+function gnuColourOf({ kind, mode, pipe }: Stat): string | undefined {
+  if (kind === "link") return "01;36";
   if (kind === "directory") {
     if (mode & OTHERS_WRITE) return mode & STICKY ? "30;42" : "34;42";
     return mode & STICKY ? "37;44" : "01;34";
@@ -123,25 +123,25 @@ class Listing {
     private readonly options: CommandOptions,
   ) {
     const terminal = process.descriptors.get(1)?.terminal;
-    const colour = options.value("color");
     this.isGnu = isGnu(process.files);
     this.isLong = ["l", "n", "g", "o", "full-time"].some(options.has);
     this.isTerminal = terminal !== undefined;
+    const columns = terminal && terminal.columns > 1 ? terminal.columns : DEFAULT_LINE_WIDTH;
     // Busybox does not use the last character of each line.
-    this.lineWidth =
-      Number(options.value("w")) ||
-      (terminal && terminal.columns > 1 ? terminal.columns : DEFAULT_LINE_WIDTH) - (this.isGnu ? 0 : 1);
-    // A bare `--color` means always. Without the option, only busybox uses colours on a terminal.
-    this.isColoured =
-      colour === "always" ||
-      colour === "" ||
-      (this.isTerminal &&
-        (colour === "auto" || (colour === undefined && !this.isGnu)) &&
-        process.env.get("TERM") !== "dumb" &&
-        process.env.get("LS_COLORS") !== "none");
+    const usableColumns = this.isGnu ? columns : columns - 1;
+    this.lineWidth = Number(options.value("w")) || usableColumns;
+    this.isColoured = this.shouldUseColours();
     this.users = readUsers(process.files);
     this.groups = readGroups(process.files);
     this.zone = parseTimeZone(process.env.get("TZ"));
+  }
+
+  private shouldUseColours(): boolean {
+    const { env } = this.process;
+    const when = this.options.value("color") ?? (this.isGnu ? "never" : "auto");
+    // A bare `--color` means always.
+    if (when === "always" || when === "") return true;
+    return when === "auto" && this.isTerminal && env.get("TERM") !== "dumb" && env.get("LS_COLORS") !== "none";
   }
 
   statFile(name: string, path: string, followLinks: boolean): LsFile {
@@ -169,18 +169,16 @@ class Listing {
     if (style === "full-iso") return strftime("%Y-%m-%d %H:%M:%S.%N %z", modified, this.zone);
     if (this.options.has("full-time")) return strftime("%Y-%m-%d %H:%M:%S %z", modified, this.zone);
     const age = this.process.now() - modified;
-    return strftime(
-      age < HALF_A_YEAR_MS && age > -FUTURE_TOLERANCE_MS ? "%b %e %H:%M" : "%b %e  %Y",
-      modified,
-      this.zone,
-    );
+    const isRecent = age < HALF_A_YEAR_MS && age > -FUTURE_TOLERANCE_MS;
+    return strftime(isRecent ? "%b %e %H:%M" : "%b %e  %Y", modified, this.zone);
   }
 
   private sizeCell({ name, stat }: LsFile): LsCell {
     const deviceNumbers = stat.isDevice ? DEVICES[name.slice(name.lastIndexOf("/") + 1)] : undefined;
-    // busybox pads the major number to 4 characters, and the minor to 3.
-    if (deviceNumbers)
-      return cell(deviceNumbers.map((number, i) => String(number).padStart(this.isGnu ? 0 : 4 - i)).join(", "), 9);
+    if (deviceNumbers) {
+      const [major, minor] = deviceNumbers.map(String);
+      return cell(this.isGnu ? `${major}, ${minor}` : `${major.padStart(4)}, ${minor.padStart(3)}`, 9);
+    }
     return this.options.has("h") ? cell(this.humanSize(stat.size), 7) : cell(stat.size, 9);
   }
 
@@ -212,16 +210,17 @@ class Listing {
     return this.isGnu ? formatGnuSize(bytes) : formatHumanSize(bytes);
   }
 
+  private colourize(name: string, stat: Stat): string {
+    if (!this.isGnu) return `\x1b[${busyboxColourOf(stat)}m${name}\x1b[m`;
+    const colour = gnuColourOf(stat);
+    return colour === undefined ? name : `\x1b[${colour}m${name}\x1b[0m`;
+  }
+
   private formatName({ name, path, stat }: LsFile): string {
     const displayName = this.options.has("Q") ? JSON.stringify(name) : name;
-    const colour = this.isColoured ? colourOf(stat, this.isGnu) : undefined;
-    const text = colour === undefined ? displayName : `\x1b[${colour}m${displayName}\x1b[${this.isGnu ? 0 : ""}m`;
-    return (
-      text +
-      (this.isLong && stat.kind === "link"
-        ? ` -> ${this.process.files.readLink(path)}`
-        : typeIndicator(stat, this.options))
-    );
+    const text = this.isColoured ? this.colourize(displayName, stat) : displayName;
+    if (this.isLong && stat.kind === "link") return `${text} -> ${this.process.files.readLink(path)}`;
+    return text + typeIndicator(stat, this.options);
   }
 
   /** Formats a list of files, in columns if the output is a terminal. */
@@ -233,9 +232,11 @@ class Listing {
     );
     const prefixes = cells.map((row) => row.map((column, i) => `${padded(column, widths[i])} `).join(""));
     const lines = items.map((item, i) => prefixes[i] + this.formatName(item));
+
     if (options.has("m") && !this.isLong) return `${lines.join(", ")}\n`;
-    if (this.isLong || options.has("1") || !(this.isTerminal || options.has("C") || options.has("x")))
-      return lines.map((line) => `${line}\n`).join("");
+    const prefersColumns = this.isTerminal || options.has("C") || options.has("x");
+    if (this.isLong || options.has("1") || !prefersColumns) return lines.map((line) => `${line}\n`).join("");
+
     const lengths = items.map(
       ({ name, stat }, i) => prefixes[i].length + textWidth(name) + typeIndicator(stat, options).length,
     );
@@ -291,6 +292,7 @@ export const ls: Program = async (process) => {
     (path) => found.push(listing.statFile(path, path, followLinks)),
     (path, text) => (listing.isGnu ? `cannot access '${path}': ${text}` : `${path}: ${text}`),
   );
+
   const isFolder = ({ stat }: LsFile): boolean => stat.kind === "directory" && !options.has("d");
   const files = sortFiles(
     found.filter((item) => !isFolder(item)),
@@ -298,8 +300,10 @@ export const ls: Program = async (process) => {
   );
   const folders = sortFiles(found.filter(isFolder), options);
   if (files.length > 0) await process.stdout.write(listing.formatFiles(files));
-  const heading = paths.length === 1 && !options.has("R") ? "none" : files.length > 0 ? "next" : "first";
-  await listing.listFolders(folders, heading);
+  const hasHeadings = paths.length > 1 || options.has("R");
+  const heading = files.length > 0 ? "next" : "first";
+  await listing.listFolders(folders, hasHeadings ? heading : "none");
+
   const exitCode = Math.max(code, listing.code);
   // GNU's exit code for errors is 2, and busybox's is 1.
   return listing.isGnu ? exitCode * 2 : exitCode;

@@ -1,50 +1,68 @@
 import { randomInt } from "node:crypto";
 import { SystemError } from "../../errors.js";
-import type { Program } from "../../program.js";
+import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
-import { readOptions, UsageError } from "../options.js";
+import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { join } from "./copying.js";
 
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 const MAX_ATTEMPTS = 100;
+const GNU_MIN_XS = 3;
+const BUSYBOX_MIN_XS = 6;
 
-export const mktemp: Program = async (process) => {
-  const options = readOptions(process.args, "d,directory q,quiet u,dry-run p,tmpdir: t");
-  const { files, env } = process;
+/** Returns the template with its folder, such as `/tmp/tmp.XXXXXX`. */
+function resolveTemplate({ files, env }: Process, options: CommandOptions): string {
   const [template] = options.rest;
-  const folder =
-    options.value("p") ?? (template === undefined || options.has("t") ? (env.get("TMPDIR") ?? "/tmp") : undefined);
-  const pathTemplate =
-    folder === undefined ? (template ?? "") : join(folder, template ?? `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
-  const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(pathTemplate) ?? [];
-  const withGnu = isGnu(files);
-  if (withGnu && trailingXs.length < 3) throw new UsageError(`too few X's in template '${template}'`);
-  // If the template has too few Xs, no attempt is made and EINVAL is reported.
-  const hasEnoughXs = trailingXs.length >= (withGnu ? 3 : 6);
+  const folder = options.value("p") ?? env.get("TMPDIR") ?? "/tmp";
+  if (template === undefined) return join(folder, `tmp.${"X".repeat(isGnu(files) ? 10 : 6)}`);
+  return options.has("p") || options.has("t") ? join(folder, template) : template;
+}
+
+function createEntry({ files }: Process, path: string, options: CommandOptions): void {
+  if (options.has("d")) files.makeFolder(path, 0o700);
+  else files.open(path, { write: true, create: true, exclusive: true, mode: 0o600 }).close();
+}
+
+/** Tries random names until one can be created, and prints it. Returns the last error if no attempt succeeds. */
+async function createAndPrint(
+  process: Process,
+  options: CommandOptions,
+  randomPath: () => string,
+): Promise<SystemError | undefined> {
+  const isDryRun = options.has("u");
   let lastError = new SystemError("EINVAL");
-  for (let i = 0; hasEnoughXs && i < MAX_ATTEMPTS; i++) {
-    const path = prefix + Array.from(trailingXs, () => LETTERS[randomInt(LETTERS.length)]).join("");
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+    const path = randomPath();
     try {
-      if (options.has("u")) {
-        // A dry run only looks for an unused name.
-        if (files.kind(path)) continue;
-      } else if (options.has("d")) files.makeFolder(path, 0o700);
-      else files.open(path, { write: true, create: true, exclusive: true, mode: 0o600 }).close();
+      // A dry run only looks for an unused name.
+      if (isDryRun && process.files.kind(path)) continue;
+      if (!isDryRun) createEntry(process, path, options);
       await process.stdout.write(`${path}\n`);
-      return 0;
+      return undefined;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       lastError = error;
       if (error.code !== "EEXIST") break;
     }
   }
-  if (!options.has("q"))
-    await printError(
-      process,
-      withGnu
-        ? `failed to create ${options.has("d") ? "directory" : "file"} via template '${pathTemplate}': ${lastError.message}`
-        : `(null): ${lastError.message}`,
-    );
+  return lastError;
+}
+
+export const mktemp: Program = async (process) => {
+  const options = readOptions(process.args, "d,directory q,quiet u,dry-run p,tmpdir: t");
+  const pathTemplate = resolveTemplate(process, options);
+  const [, prefix, trailingXs = ""] = /^(.*?)(X*)$/s.exec(pathTemplate) ?? [];
+  const withGnu = isGnu(process.files);
+  const hasEnoughXs = trailingXs.length >= (withGnu ? GNU_MIN_XS : BUSYBOX_MIN_XS);
+  if (withGnu && !hasEnoughXs) throw new UsageError(`too few X's in template '${options.rest[0]}'`);
+
+  const randomPath = (): string => prefix + Array.from(trailingXs, () => LETTERS[randomInt(LETTERS.length)]).join("");
+  const error = hasEnoughXs ? await createAndPrint(process, options, randomPath) : new SystemError("EINVAL");
+  if (!error) return 0;
+
+  const kind = options.has("d") ? "directory" : "file";
+  const subject = withGnu ? `failed to create ${kind} via template '${pathTemplate}'` : "(null)";
+  if (!options.has("q")) await printError(process, `${subject}: ${error.message}`);
   return 1;
 };

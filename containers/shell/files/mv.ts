@@ -1,11 +1,71 @@
 import { SystemError } from "../../errors.js";
-import type { Program } from "../../program.js";
+import type { ProcessFiles, Stat } from "../../files/files.js";
+import type { Process, Program } from "../../program.js";
 import { forEachOperand, printError } from "../complain.js";
-import { readOptions } from "../options.js";
+import { type CommandOptions, readOptions } from "../options.js";
 import { isGnu } from "../users.js";
 import { confirm } from "./confirm.js";
 import { baseName, copy, join, lstatIfExists, remove } from "./copying.js";
 import { sourcesAndTarget } from "./targets.js";
+
+/** Renames a file. Returns false if the paths are on different file systems, and throws other errors. */
+function tryRename(files: ProcessFiles, from: string, to: string): boolean {
+  try {
+    files.rename(from, to);
+    return true;
+  } catch (error) {
+    if (!(error instanceof SystemError) || error.code !== "EXDEV") throw error;
+    return false;
+  }
+}
+
+async function copyAndRemove(process: Process, from: string, to: string): Promise<number> {
+  const code = await copy(process, from, to, { recursive: true, preserve: true, force: true });
+  return code === 0 ? remove(process, from, { recursive: true, force: true }) : code;
+}
+
+/** Returns the error message if only one of the two files is a directory. */
+function describeKindMismatch(source: Stat, target: Stat): string | undefined {
+  if (source.kind === target.kind) return undefined;
+  if (target.kind === "directory") return "can't overwrite directory with non-directory";
+  if (source.kind === "directory") return "can't overwrite non-directory with directory";
+  return undefined;
+}
+
+const keepsTarget = (options: CommandOptions, source: Stat, target: Stat): boolean =>
+  options.has("n") || (options.has("u") && target.modified >= source.modified);
+
+/** Moves one path, and returns an exit code. Throws SystemError. */
+async function movePath(
+  process: Process,
+  from: string,
+  to: string,
+  options: CommandOptions,
+  withGnu: boolean,
+): Promise<number> {
+  const { files } = process;
+  const source = files.lstat(from);
+  const target = lstatIfExists(files, to);
+  if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to)) {
+    await printError(process, `'${from}' and '${to}' are the same file`);
+    return 1;
+  }
+  if (target && keepsTarget(options, source, target)) return 0;
+  if (target && options.has("i") && !(await confirm(process, `overwrite '${to}'? `))) return 0;
+
+  let code = 0;
+  const isRenamed = tryRename(files, from, to);
+  if (!isRenamed) {
+    const mismatch = target && describeKindMismatch(source, target);
+    if (mismatch) {
+      await printError(process, mismatch);
+      return 1;
+    }
+    code = await copyAndRemove(process, from, to);
+  }
+  if (options.has("v")) await process.stdout.write(`${withGnu ? "renamed " : ""}'${from}' -> '${to}'\n`);
+  return code;
+}
 
 export const mv: Program = async (process) => {
   const options = readOptions(
@@ -16,36 +76,11 @@ export const mv: Program = async (process) => {
   const { sources, destination, isFolder } = sourcesAndTarget(process, options);
   const withGnu = isGnu(files);
   const targetOf = (from: string): string => (isFolder ? join(destination, baseName(from)) : destination);
+
   let failureCode = 0;
   const move = async (from: string): Promise<void> => {
-    const to = targetOf(from);
-    const source = files.lstat(from);
-    const target = lstatIfExists(files, to);
-    if (withGnu && target?.inode === source.inode && files.real(from) === files.real(to)) {
-      await printError(process, `'${from}' and '${to}' are the same file`);
-      failureCode = 1;
-      return;
-    }
-    if (target && options.has("n")) return;
-    if (target && options.has("u") && target.modified >= source.modified) return;
-    if (target && options.has("i") && !(await confirm(process, `overwrite '${to}'? `))) return;
-    try {
-      files.rename(from, to);
-    } catch (error) {
-      if (!(error instanceof SystemError) || error.code !== "EXDEV") throw error;
-      // A rename cannot cross file systems, so copy the source and then remove it.
-      if (target && (target.kind === "directory") !== (source.kind === "directory")) {
-        const [targetPrefix, sourcePrefix] = target.kind === "directory" ? ["", "non-"] : ["non-", ""];
-        await printError(process, `can't overwrite ${targetPrefix}directory with ${sourcePrefix}directory`);
-        failureCode = 1;
-        return;
-      }
-      const moveCode =
-        (await copy(process, from, to, { recursive: true, preserve: true, force: true })) ||
-        (await remove(process, from, { recursive: true, force: true }));
-      failureCode ||= moveCode;
-    }
-    if (options.has("v")) await process.stdout.write(`${withGnu ? "renamed " : ""}'${from}' -> '${to}'\n`);
+    const moveCode = await movePath(process, from, targetOf(from), options, withGnu);
+    failureCode ||= moveCode;
   };
   const code = await forEachOperand(process, sources, move, (from, text) => {
     if (!withGnu) return `can't rename '${from}': ${text}`;

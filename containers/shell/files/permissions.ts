@@ -41,11 +41,13 @@ export const chmod: Program = async (process) => {
     referencePath === undefined ? options.rest : [files.stat(referencePath).mode.toString(8), ...options.rest];
   if (modeSpec === undefined || paths.length === 0) throw missingOperandError(process, modeSpec);
   if (applyModeSpec(modeSpec, 0) === undefined) throw new CommandError(`invalid mode '${modeSpec}'`);
+
   return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
     const mode =
       applyModeSpec(modeSpec, stat.mode, { umask: files.umask, isFolder: stat.kind === "directory" }) ?? stat.mode;
     files.setMode(path, mode);
+
     const describeMode = (bits: number): string =>
       `${bits.toString(8).padStart(4, "0")} (${formatMode({ kind: stat.kind, mode: bits }).slice(1)})`;
     const withGnu = isGnu(files);
@@ -58,6 +60,11 @@ export const chmod: Program = async (process) => {
   });
 };
 
+function describeUnknownOwner(owner: string | undefined, group: string | undefined): string {
+  if (owner && group) return `unknown user/group ${owner}:${group}`;
+  return owner ? `unknown user ${owner}` : `unknown group ${group}`;
+}
+
 async function changeOwner(
   process: Process,
   options: CommandOptions,
@@ -68,26 +75,26 @@ async function changeOwner(
   const { files } = process;
   const users = readUsers(files);
   const groups = readGroups(files);
-  const uid = owner && lookUpId(users, owner);
-  const gid = group && lookUpId(groups, group);
+  const uid = owner ? lookUpId(users, owner) : undefined;
+  const gid = group ? lookUpId(groups, group) : undefined;
   if ((owner && uid === undefined) || (group && gid === undefined))
-    throw new CommandError(
-      owner && group
-        ? `unknown user/group ${owner}:${group}`
-        : owner
-          ? `unknown user ${owner}`
-          : `unknown group ${group}`,
-    );
+    throw new CommandError(describeUnknownOwner(owner, group));
+
+  /** Formats `user:group`, with only the parts that the command sets. */
+  const describeOwner = (userId: number, groupId: number): string =>
+    [owner && (lookUpName(users, userId) ?? userId), group && (lookUpName(groups, groupId) ?? groupId)]
+      .filter((name) => name !== undefined && name !== "")
+      .join(":");
+
   return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
-    const newUid = typeof uid === "number" ? uid : stat.uid;
-    const newGid = typeof gid === "number" ? gid : stat.gid;
+    const newUid = uid ?? stat.uid;
+    const newGid = gid ?? stat.gid;
     files.setOwner(path, newUid, newGid);
-    if (!options.has("v") && !(options.has("c") && (newUid !== stat.uid || newGid !== stat.gid))) return;
-    const describeOwner = (userId: number, groupId: number): string =>
-      [owner && (lookUpName(users, userId) ?? userId), group && (lookUpName(groups, groupId) ?? groupId)]
-        .filter((name) => name !== undefined && name !== "")
-        .join(":");
+
+    const hasChanged = newUid !== stat.uid || newGid !== stat.gid;
+    const shouldReport = options.has("v") || (options.has("c") && hasChanged);
+    if (!shouldReport) return;
     await process.stdout.write(
       isGnu(files)
         ? `changed ownership of '${path}' from ${describeOwner(stat.uid, stat.gid)} to ${describeOwner(newUid, newGid)}\n`

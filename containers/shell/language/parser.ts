@@ -31,12 +31,16 @@ const CLOSERS = new Set(["then", "else", "elif", "fi", "do", "done", "esac", "}"
 /** Commands whose arguments can be assignments. */
 const DECLARATION_COMMANDS = new Set(["export", "readonly", "local", "declare", "typeset"]);
 
+/** Returns a list with one text part, or an empty list if the text is empty. */
+const textParts = (text: string, { isQuoted }: { isQuoted: boolean }): WordPart[] =>
+  text === "" ? [] : [{ kind: "text", text, isQuoted }];
+
 export class ShellParser extends ShellLexer {
   /** Parses the next line of commands, or returns undefined at the end. Throws ShellSyntaxError. */
   next(): CommandList | undefined {
     while (this.isSign("newline")) this.advanceToken();
     if (this.isSign("end")) return undefined;
-    const list = this.parseList(true);
+    const list = this.parseList("line");
     if (!this.isSign("newline") && !this.isSign("end")) throw this.unexpected();
     // Do not look ahead, because the current line must run before the next is read.
     this.consumeToken();
@@ -56,9 +60,8 @@ export class ShellParser extends ShellLexer {
 
   protected override parseSubshellBody(): CommandList {
     this.consumeToken();
-    const body = this.parseList(false);
-    if (!this.isSign(")")) throw this.unexpected(")");
-    this.consumeToken();
+    const body = this.parseList();
+    this.expectClosingParenthesis();
     return body;
   }
 
@@ -67,7 +70,9 @@ export class ShellParser extends ShellLexer {
     return createWord([{ kind: "quotes", parts: inner.parts({ end: undefined, isQuoted: true }) }]);
   }
 
-  private parseList(isOneLine: boolean): CommandList {
+  /** Parses chains up to the end of the enclosing block, or only up to the end of the line. */
+  private parseList(extent: "block" | "line" = "block"): CommandList {
+    const isOneLine = extent === "line";
     const chains: Chain[] = [];
     if (!isOneLine) this.skipNewlines();
     while (!this.isAtListEnd()) {
@@ -143,49 +148,28 @@ export class ShellParser extends ShellLexer {
   private parseCompoundCommand(line: number): ShellCommand | undefined {
     const common = { line, redirections: [] };
     if (this.isSign("(")) {
-      const { from } = this.peek();
-      // Try `((…))` as an arithmetic command. If that fails, backtrack and parse nested subshells.
-      if (this.isBash && this.text[from + 1] === "(") {
-        const startLine = this.line;
-        this.position = from + 2;
-        this.consumeToken();
-        const expression = this.expression("))");
-        if (expression) return { kind: "number", expression, ...common };
-        this.position = from + 1;
-        this.line = startLine;
-      }
+      const expression = this.tryParseArithmetic();
+      if (expression) return { kind: "number", expression, ...common };
       return { kind: "subshell", body: this.parseSubshellBody(), ...common };
     }
+
     const word = this.peekReservedWord();
     if (word === undefined) {
       this.rejectUnsimulated();
       return undefined;
     }
     if (word === "[[") {
-      this.consumeToken();
-      this.isTesting = this.isBash;
-      const test = parseTestExpression(this.createTestReader());
-      this.isTesting = false;
-      return { kind: "test", test, ...common };
+      return { kind: "test", test: this.parseTest(), ...common };
     }
     if (CLOSERS.has(word)) throw this.unexpected();
     if (!["{", "if", "while", "until", "for", "case", "function"].includes(word)) return undefined;
+
     this.consumeToken();
     if (word === "{") return { kind: "group", body: this.parseListUntil("}"), ...common };
     if (word === "if") return { kind: "if", ...this.parseIf(), ...common };
     if (word === "case") return { kind: "case", ...this.parseCase(), ...common };
     if (word === "for") return { ...this.parseFor(), ...common };
-    if (word === "function") {
-      const name = this.literalText();
-      if (name === undefined) throw this.syntaxError("Bad function name");
-      this.consumeToken();
-      if (this.isSign("(")) {
-        this.consumeToken();
-        if (!this.isSign(")")) throw this.unexpected(")");
-        this.consumeToken();
-      }
-      return this.parseFunctionBody(name, line);
-    }
+    if (word === "function") return this.parseFunctionBody(this.parseFunctionName(), line);
     return {
       kind: "while",
       isUntil: word === "until",
@@ -195,9 +179,57 @@ export class ShellParser extends ShellLexer {
     };
   }
 
+  /** Tries to parse bash's `((…))`. If that fails, backtracks so that the text can be parsed as nested subshells. */
+  private tryParseArithmetic(): ShellWord | undefined {
+    const { from } = this.peek();
+    if (!this.isBash || this.text[from + 1] !== "(") return undefined;
+    const startLine = this.line;
+    this.position = from + "((".length;
+    this.consumeToken();
+    const expression = this.expression("))");
+    if (expression) return expression;
+
+    this.position = from + "(".length;
+    this.line = startLine;
+    return undefined;
+  }
+
+  /** Parses `[[ … ]]`. */
+  private parseTest(): ReturnType<typeof parseTestExpression> {
+    this.consumeToken();
+    this.isTesting = this.isBash;
+    const test = parseTestExpression(this.createTestReader());
+    this.isTesting = false;
+    return test;
+  }
+
+  /** Parses `name` or `name()` after the keyword `function`. */
+  private parseFunctionName(): string {
+    const name = this.literalText();
+    if (name === undefined) throw this.syntaxError("Bad function name");
+    this.consumeToken();
+    if (this.isSign("(")) {
+      this.consumeToken();
+      this.expectClosingParenthesis();
+    }
+    return name;
+  }
+
+  private expectClosingParenthesis(): void {
+    if (!this.isSign(")")) throw this.unexpected(")");
+    this.consumeToken();
+  }
+
+  private expectWord(): ShellWord {
+    const token = this.peek();
+    if (token.kind !== "word") throw this.unexpected();
+    this.consumeToken();
+    return token.word;
+  }
+
   /** Parses a non-empty list and its closing keyword. */
   private parseListUntil(end: string): CommandList {
-    const list = this.parseList(false);
+    const list = this.parseList();
     if (list.length === 0) throw this.unexpected(this.isSign("end") ? end : undefined);
     this.expect(end);
     return list;
@@ -209,8 +241,8 @@ export class ShellParser extends ShellLexer {
   }
 
   private parseIf() {
-    const branches = [{ test: this.parseListUntil("then"), body: this.parseList(false) }];
-    while (this.accept("elif")) branches.push({ test: this.parseListUntil("then"), body: this.parseList(false) });
+    const branches = [{ test: this.parseListUntil("then"), body: this.parseList() }];
+    while (this.accept("elif")) branches.push({ test: this.parseListUntil("then"), body: this.parseList() });
     if (branches.some(({ body }) => body.length === 0)) throw this.unexpected();
     const otherwise = this.accept("else") ? this.parseListUntil("fi") : undefined;
     if (!otherwise) this.expect("fi");
@@ -228,10 +260,12 @@ export class ShellParser extends ShellLexer {
       if (!start || !test || !step) throw this.syntaxError("Bad for loop");
       return { kind: "count", expressions: [start, test, step], body: this.parseLoopBody() } as const;
     }
+
     const name = this.literalText();
     if (name === undefined || !/^[A-Za-z_]\w*$/.test(name)) throw this.syntaxError("Bad for loop variable");
     this.consumeToken();
     this.skipNewlines();
+
     let words: ShellWord[] | undefined;
     let text: string | undefined;
     if (this.accept("in")) {
@@ -264,25 +298,27 @@ export class ShellParser extends ShellLexer {
     this.skipNewlines();
     const branches: Branch[] = [];
     while (!this.accept("esac")) {
-      if (this.isSign("(")) this.consumeToken();
-      const patterns: ShellWord[] = [];
-      do {
-        if (patterns.length > 0) this.consumeToken();
-        const pattern = this.peek();
-        if (pattern.kind !== "word") throw this.unexpected();
-        patterns.push(pattern.word);
-        this.consumeToken();
-      } while (this.isSign("|"));
-      if (!this.isSign(")")) throw this.unexpected(")");
-      this.consumeToken();
-      const body = this.parseList(false);
-      const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
-      if (end !== undefined) this.consumeToken();
-      else if (this.peekReservedWord() !== "esac") throw this.unexpected(";;");
-      branches.push({ patterns, body, end: end ?? ";;" });
+      branches.push(this.parseCaseBranch());
       this.skipNewlines();
     }
     return { word: token.word, text, branches };
+  }
+
+  /** Parses `pattern | pattern) commands ;;`. The last branch may omit the `;;`. */
+  private parseCaseBranch(): Branch {
+    if (this.isSign("(")) this.consumeToken();
+    const patterns = [this.expectWord()];
+    while (this.isSign("|")) {
+      this.consumeToken();
+      patterns.push(this.expectWord());
+    }
+    this.expectClosingParenthesis();
+
+    const body = this.parseList();
+    const end = [";;", ";&", ";;&"].find((sign) => this.isSign(sign));
+    if (end !== undefined) this.consumeToken();
+    else if (this.peekReservedWord() !== "esac") throw this.unexpected(";;");
+    return { patterns, body, end: end ?? ";;" };
   }
 
   private parseFunctionBody(name: string, line: number): ShellCommand {
@@ -297,35 +333,38 @@ export class ShellParser extends ShellLexer {
     const assignments: Assignment[] = [];
     const words: ShellWord[] = [];
     const redirections: Redirection[] = [];
-    for (;;) {
-      const token = this.peek();
+    for (let token = this.peek(); token.kind !== "sign"; token = this.peek()) {
       if (token.kind === "redirection") {
         redirections.push(this.parseRedirection());
         continue;
       }
-      if (token.kind === "sign") {
-        if (token.sign === "(" && words.length === 1 && assignments.length === 0 && redirections.length === 0)
-          return this.parseFunctionDefinition(words[0], line);
-        break;
-      }
-      if (words.length === 0 && this.replaceAlias(token)) continue;
-      const isDeclaration = words.length > 0 && DECLARATION_COMMANDS.has(words[0].plain ?? "");
-      const assignment = words.length === 0 || isDeclaration ? this.parseAssignment(token.word) : undefined;
-      this.consumeToken();
-      if (!assignment) words.push(...this.applyBraceExpansion(token.word));
-      else if (words.length === 0) assignments.push(assignment);
-      else words.push({ ...token.word, assignment });
+      const wasAlias = words.length === 0 && this.replaceAlias(token);
+      if (!wasAlias) this.addWordOrAssignment(token.word, words, assignments);
     }
-    if (assignments.length + words.length + redirections.length === 0) throw this.unexpected();
+
+    const partCount = assignments.length + words.length + redirections.length;
+    if (partCount === 0) throw this.unexpected();
+    const isSingleWord = partCount === 1 && words.length === 1;
+    if (isSingleWord && this.isSign("(")) return this.parseFunctionDefinition(words[0], line);
     return { kind: "simple", assignments, words, redirections, line };
+  }
+
+  /** Consumes the current word of a simple command, and appends it to the command's words or leading assignments. */
+  private addWordOrAssignment(word: ShellWord, words: ShellWord[], assignments: Assignment[]): void {
+    const isBeforeCommandName = words.length === 0;
+    const mayBeAssignment = isBeforeCommandName || DECLARATION_COMMANDS.has(words[0].plain ?? "");
+    const assignment = mayBeAssignment ? this.parseAssignment(word) : undefined;
+    this.consumeToken();
+    if (!assignment) words.push(...this.applyBraceExpansion(word));
+    else if (isBeforeCommandName) assignments.push(assignment);
+    else words.push({ ...word, assignment });
   }
 
   /** Parses a function definition: `name() …`. */
   private parseFunctionDefinition(word: ShellWord, line: number): ShellCommand {
     if (word.plain === undefined) throw this.syntaxError("Bad function name");
     this.consumeToken();
-    if (!this.isSign(")")) throw this.unexpected(")");
-    this.consumeToken();
+    this.expectClosingParenthesis();
     return this.parseFunctionBody(word.plain, line);
   }
 
@@ -359,6 +398,7 @@ export class ShellParser extends ShellLexer {
       return this.isBash
         ? this.parseElementAssignment(word.parts, ARRAY_ELEMENT_START.exec(first.text)?.[1])
         : undefined;
+
     const valueText = first.text.slice(head.length);
     const parts: WordPart[] = valueText === "" ? rest : [{ ...first, text: valueText }, ...rest];
     const items =
@@ -371,21 +411,23 @@ export class ShellParser extends ShellLexer {
     if (name === undefined) return undefined;
     const index: WordPart[] = [];
     for (const [i, part] of parts.entries()) {
-      // Skip `name[` in the first part.
-      const textStart = i === 0 ? name.length + 1 : 0;
-      const text = part.kind === "text" && !part.isQuoted ? part.text.slice(textStart) : undefined;
-      const [, before, plus, after] = (text !== undefined && /^(.*?)\](\+?)=(.*)$/s.exec(text)) || [];
-      if (before === undefined) {
-        index.push(text === undefined ? part : { kind: "text", text, isQuoted: true });
+      if (part.kind !== "text" || part.isQuoted) {
+        index.push(part);
         continue;
       }
-      if (before !== "") index.push({ kind: "text", text: before, isQuoted: true });
-      const value: WordPart[] = after === "" ? [] : [{ kind: "text", text: after, isQuoted: false }];
+      const text = i === 0 ? part.text.slice(`${name}[`.length) : part.text;
+      const match = /^(.*?)\](\+?)=(.*)$/s.exec(text);
+      if (!match) {
+        index.push({ kind: "text", text, isQuoted: true });
+        continue;
+      }
+
+      const [, endOfIndex, plus, startOfValue] = match;
       return {
         name,
-        index: createWord(index),
+        index: createWord([...index, ...textParts(endOfIndex, { isQuoted: true })]),
         isAdded: plus === "+",
-        value: createWord([...value, ...parts.slice(i + 1)]),
+        value: createWord([...textParts(startOfValue, { isQuoted: false }), ...parts.slice(i + 1)]),
       };
     }
     return undefined;
@@ -411,14 +453,11 @@ export class ShellParser extends ShellLexer {
 
   private parseRedirection(): Redirection {
     const { operator, number: fileDescriptor, variable } = this.advanceToken() as ShellToken & { kind: "redirection" };
-    const token = this.peek();
-    if (token.kind !== "word") throw this.unexpected();
-    this.consumeToken();
     const redirection: Redirection = {
       operator: operator === "<<-" ? "<<" : operator,
       number: fileDescriptor,
       variable,
-      target: token.word,
+      target: this.expectWord(),
     };
     if (operator === "<<" || operator === "<<-")
       this.pendingHereDocs.push({ redirection, isIndented: operator === "<<-" });

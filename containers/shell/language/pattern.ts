@@ -35,6 +35,45 @@ const CLASSES: Readonly<Record<string, RegExp>> = {
   xdigit: /[0-9A-Fa-f]/,
 };
 
+/** How many characters are examined for a named class such as `[:alpha:]`. */
+const MAX_CLASS_LENGTH = 12;
+const NO_LATER_MATCH = -2;
+
+/** Parses one character, which a backslash may escape. */
+function parseLiteral(text: string, index: number): { readonly unit: string; readonly end: number } {
+  const from = text[index] === "\\" && index + 1 < text.length ? index + 1 : index;
+  const literal = String.fromCodePoint(text.codePointAt(from) ?? 0);
+  return { unit: literal, end: from + literal.length };
+}
+
+/** Parses one item between brackets: a named class such as `[:alpha:]`, a range such as `a-z`, or a character. */
+function parseBracketItem(
+  text: string,
+  index: number,
+): { readonly test: (char: string) => boolean; readonly end: number } {
+  const namedClass = /^\[:([a-z]+):\]/.exec(text.slice(index, index + MAX_CLASS_LENGTH));
+  if (namedClass) {
+    const [match, name] = namedClass;
+    // An unknown class matches no character.
+    const classPattern = Object.hasOwn(CLASSES, name) ? CLASSES[name] : /$^/;
+    return { test: (char) => classPattern.test(char), end: index + match.length };
+  }
+
+  const first = parseLiteral(text, index);
+  const afterHyphen = first.end + 1;
+  const isRange = text[first.end] === "-" && text[afterHyphen] !== "]" && afterHyphen < text.length;
+  if (!isRange) return { test: (char) => char === first.unit, end: first.end };
+
+  const last = parseLiteral(text, afterHyphen);
+  const low = first.unit.codePointAt(0) ?? 0;
+  const high = last.unit.codePointAt(0) ?? 0;
+  const isInRange = (char: string): boolean => {
+    const code = char.codePointAt(0) ?? 0;
+    return code >= low && code <= high;
+  };
+  return { test: isInRange, end: last.end };
+}
+
 /** Parses `[…]`. Returns undefined if the closing bracket is missing. */
 function parseBracketExpression(
   text: string,
@@ -43,35 +82,15 @@ function parseBracketExpression(
   let index = from + 1;
   const isNegated = text[index] === "!" || text[index] === "^";
   if (isNegated) index++;
+
   const tests: ((char: string) => boolean)[] = [];
-  // A `]` in the first position is a literal.
-  for (let isFirst = true; isFirst || text[index] !== "]"; isFirst = false) {
+  // The first item is always read, because a `]` in that position is a literal.
+  do {
     if (index >= text.length) return undefined;
-    // A named class such as `[:alpha:]`. An unknown class matches no character.
-    const [match, name] = /^\[:([a-z]+):\]/.exec(text.slice(index, index + 12)) ?? [];
-    if (name !== undefined) {
-      const classPattern = Object.hasOwn(CLASSES, name) ? CLASSES[name] : /$^/;
-      tests.push((char) => classPattern.test(char));
-      index += match?.length ?? 0;
-      continue;
-    }
-    const readChar = (): string => {
-      if (text[index] === "\\" && index + 1 < text.length) index++;
-      const char = String.fromCodePoint(text.codePointAt(index) ?? 0);
-      index += char.length;
-      return char;
-    };
-    const first = readChar();
-    if (text[index] === "-" && text[index + 1] !== "]" && index + 1 < text.length) {
-      index++;
-      const low = first.codePointAt(0) ?? 0;
-      const high = readChar().codePointAt(0) ?? 0;
-      tests.push((char) => {
-        const code = char.codePointAt(0) ?? 0;
-        return code >= low && code <= high;
-      });
-    } else tests.push((char) => char === first);
-  }
+    const { test, end } = parseBracketItem(text, index);
+    tests.push(test);
+    index = end;
+  } while (text[index] !== "]");
   return { unit: (char) => tests.some((test) => test(char)) !== isNegated, end: index + 1 };
 }
 
@@ -83,10 +102,7 @@ export function parsePatternCharacter(
   const char = text[index];
   if (char === "?") return { unit: undefined, end: index + 1 };
   const bracketExpression = char === "[" ? parseBracketExpression(text, index) : undefined;
-  if (bracketExpression) return bracketExpression;
-  const from = char === "\\" && index + 1 < text.length ? index + 1 : index;
-  const literal = String.fromCodePoint(text.codePointAt(from) ?? 0);
-  return { unit: literal, end: from + literal.length };
+  return bracketExpression ?? parseLiteral(text, index);
 }
 
 export const compileGlob = memoize((text): GlobPattern => {
@@ -115,7 +131,8 @@ function matchSegment(segment: Segment, text: string, index: number): number {
   for (const unit of segment.units) {
     if (end >= text.length) return -1;
     const char = String.fromCodePoint(text.codePointAt(end) as number);
-    if (typeof unit === "string" ? unit !== char : unit && !unit(char)) return -1;
+    if (typeof unit === "string" && unit !== char) return -1;
+    if (typeof unit === "function" && !unit(char)) return -1;
     end += char.length;
   }
   return end;
@@ -155,7 +172,7 @@ export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: n
   if (end < 0) return -1;
   for (let i = 1; i < segments.length; i++) {
     const found = findSegment(segments[i], text, end, isLongest && i === segments.length - 1 ? "last" : "first");
-    if (!found) return -2;
+    if (!found) return NO_LATER_MATCH;
     end = found.end;
   }
   return end;
@@ -167,12 +184,14 @@ export function suffixStart({ segments, ends }: GlobPattern, text: string, isLon
     const starts = Array.from({ length: text.length + 1 }, (_, i) => (isLongest ? i : text.length - i));
     return starts.find((start) => ends(text, start).has(text.length)) ?? -1;
   }
+
   const lastSegment = segments[segments.length - 1];
   let start: number;
   if (lastSegment.text !== undefined)
     start = text.endsWith(lastSegment.text) ? text.length - lastSegment.text.length : -1;
   else start = matchAtEnd(lastSegment, text);
   if (start < 0) return -1;
+
   // Match the other segments from right to left, each as late as possible. For the longest suffix, the first segment
   // matches as early as possible instead.
   for (let i = segments.length - 2; i >= 0; i--) {

@@ -10,6 +10,11 @@ import { isSocket, openSocket } from "./sockets.js";
 import { type Steps, wait } from "./steps.js";
 import type { Redirection } from "./tree.js";
 
+/** A file descriptor's number and its new stream. An undefined stream closes the descriptor. */
+type DescriptorChange = readonly [fd: number, stream: Descriptor | undefined];
+
+/** The lowest descriptor that `{name}>file` can open. */
+const FIRST_NAMED_FD = 10;
 /** The status after a failed redirection, in dash, ash and bash. */
 const FAILURE_STATUS = [2, 1, 1] as const;
 const CREATE: Opening = { write: true, create: true, truncate: true };
@@ -35,6 +40,21 @@ function textStream(text: string): Descriptor {
   });
 }
 
+function openError(error: SystemError, path: string, flags: Opening): ShellError {
+  let dash = error.message;
+  let ash = error.message;
+  if (error.code === "ENOENT" || error.code === "ENOTDIR") {
+    dash = flags.create ? "Directory nonexistent" : "No such file";
+    ash = flags.create ? "nonexistent directory" : "no such file";
+  }
+  const bash = error.code === "EEXIST" ? "cannot overwrite existing file" : error.message;
+  const verb = flags.create ? "create" : "open";
+  return new ShellError(
+    [`cannot ${verb} ${path}: ${dash}`, `can't ${verb} ${path}: ${ash}`, `${path}: ${bash}`],
+    FAILURE_STATUS,
+  );
+}
+
 function openTarget(shell: Shell, path: string, operator: string): Descriptor {
   const flags = OPEN_MODES[operator];
   const { process, options } = shell;
@@ -44,42 +64,40 @@ function openTarget(shell: Shell, path: string, operator: string): Descriptor {
     return open(process, path, flags);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
-    const dash = isMissing ? (flags.create ? "Directory nonexistent" : "No such file") : error.message;
-    const ash = isMissing ? (flags.create ? "nonexistent directory" : "no such file") : error.message;
-    const bash = error.code === "EEXIST" ? "cannot overwrite existing file" : error.message;
-    const verb = flags.create ? "create" : "open";
-    throw new ShellError(
-      [`cannot ${verb} ${path}: ${dash}`, `can't ${verb} ${path}: ${ash}`, `${path}: ${bash}`],
-      FAILURE_STATUS,
-    );
+    throw openError(error, path, flags);
   }
 }
 
-/** Returns the descriptors that a redirection sets, by number. An undefined descriptor means "close". */
+/** Resolves the text after `>&` or `<&`. Returns undefined if the text is neither a descriptor's number nor `-`. */
+function resolveDuplication(shell: Shell, targetFd: number, text: string): readonly DescriptorChange[] | undefined {
+  if (text === "-") return [[targetFd, undefined]];
+  // `>&3` duplicates descriptor 3, and `>&3-` also closes it.
+  const [, sourceFd, closesSource] = /^(\d+)(-?)$/.exec(text) ?? [];
+  if (sourceFd === undefined) return undefined;
+  const stream = shell.process.descriptors.get(Number(sourceFd));
+  if (!stream) throw new ShellError(`${sourceFd}: Bad file descriptor`, FAILURE_STATUS);
+  const closed = closesSource ? [[Number(sourceFd), undefined] as const] : [];
+  return [[targetFd, stream], ...closed];
+}
+
 function* resolveRedirection(
   shell: Shell,
   { operator, number, target }: Redirection,
-): Steps<readonly (readonly [number, Descriptor | undefined])[]> {
+): Steps<readonly DescriptorChange[]> {
   const targetFd = number ?? (operator.startsWith("<") ? 0 : 1);
   const text = yield* expandToString(shell, target);
-  if (operator === "<<" || operator === "<<<") return [[targetFd, textStream(operator === "<<<" ? `${text}\n` : text)]];
+  if (operator === "<<") return [[targetFd, textStream(text)]];
+  if (operator === "<<<") return [[targetFd, textStream(`${text}\n`)]];
   if (operator === "<&" || operator === ">&") {
-    if (text === "-") return [[targetFd, undefined]];
-    // `>&3` duplicates descriptor 3, and `>&3-` also closes it.
-    const [, sourceFd, closesSource] = /^(\d+)(-?)$/.exec(text) ?? [];
-    if (sourceFd !== undefined) {
-      const stream = shell.process.descriptors.get(Number(sourceFd));
-      if (!stream) throw new ShellError(`${sourceFd}: Bad file descriptor`, FAILURE_STATUS);
-      const closed = closesSource ? [[Number(sourceFd), undefined] as const] : [];
-      return [[targetFd, stream], ...closed];
-    }
+    const changes = resolveDuplication(shell, targetFd, text);
+    if (changes) return changes;
     if (operator === "<&" || number !== undefined)
       throw new ShellError(
         ["Syntax error: Bad fd number", "syntax error: bad fd number", `${text}: ambiguous redirect`],
         FAILURE_STATUS,
       );
   }
+
   // `&>file`, `&>>file` and `>&file` redirect both stdout and stderr.
   const targetFds = operator.startsWith("&") || operator === ">&" ? [1, 2] : [targetFd];
   const stream = isSocket(shell, text)
@@ -89,34 +107,46 @@ function* resolveRedirection(
 }
 
 /**
+ * `{name}>file` opens the lowest free descriptor, and stores its number in the variable `name`. `{name}>&-` closes that
+ * descriptor. Neither is undone after the command.
+ */
+function assignNamedDescriptor(shell: Shell, variable: string, stream: Descriptor | undefined): void {
+  const { process } = shell;
+  if (stream === undefined) {
+    process.assign(Number(shell.get(variable)), undefined);
+    return;
+  }
+  let freeFd = FIRST_NAMED_FD;
+  while (process.descriptors.has(freeFd)) freeFd++;
+  shell.variables.set(variable, String(freeFd));
+  process.assign(freeFd, stream);
+}
+
+/**
  * Redirects the shell's own streams, and returns a function that restores them. If `isTemporary` is false, that
  * function does nothing. Throws ShellError.
  */
 export function* redirect(shell: Shell, redirections: readonly Redirection[], isTemporary = true): Steps<() => void> {
   const { process } = shell;
-  const saved: (readonly [number, Descriptor | undefined])[] = [];
+  const saved: DescriptorChange[] = [];
   const undo = (): void => {
     for (const [number, stream] of saved.reverse()) {
       process.assign(number, stream);
       stream?.release();
     }
   };
+
   try {
     for (const redirection of redirections) {
-      let changes = yield* resolveRedirection(shell, redirection);
+      const changes = yield* resolveRedirection(shell, redirection);
       if (redirection.variable !== undefined) {
-        // `{name}>file` opens the lowest free descriptor that is 10 or higher, and stores its number in the variable
-        // `name`. `{name}>&-` closes that descriptor.
-        let freeFd = 10;
-        while (process.descriptors.has(freeFd)) freeFd++;
-        const [, descriptor] = changes[0];
-        const closes = descriptor === undefined;
-        changes = [[closes ? Number(shell.get(redirection.variable)) : freeFd, descriptor]];
-        if (!closes) shell.variables.set(redirection.variable, String(freeFd));
+        const [, stream] = changes[0];
+        assignNamedDescriptor(shell, redirection.variable, stream);
+        continue;
       }
       for (const [number, stream] of changes) {
-        const old = process.descriptors.get(number);
-        if (isTemporary && redirection.variable === undefined) {
+        if (isTemporary) {
+          const old = process.descriptors.get(number);
           old?.retain();
           saved.push([number, old]);
         }

@@ -18,7 +18,9 @@ import { type Steps, wait } from "./steps.js";
 import { abandon, afterCommand, type Loop, LoopWatch, supervisorOf } from "./supervised.js";
 import { evaluateTest } from "./tests.js";
 import { trace } from "./trace.js";
-import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
+import type { Chain, CommandList, Pipeline, ShellCommand, ShellWord } from "./tree.js";
+
+type ShellCommandOfKind<Kind extends ShellCommand["kind"]> = ShellCommand & { readonly kind: Kind };
 
 /** Runs a command list. If `isLast` is set, nothing follows in this process, so the shell can exec the last command. */
 export function* runList(shell: Shell, list: CommandList, isLast = false): Steps<number> {
@@ -66,27 +68,24 @@ function* startJob(shell: Shell, chain: Chain): Steps<void> {
     if (subshell.process.trace) subshell.process.trace.isBackground = true;
     if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) subshell.process.on(signal, "ignore");
   };
+  const runWholeChain = function* (subshell: Shell): Steps<number> {
+    prepareBackground(subshell);
+    yield* runChain(subshell, chain, true);
+    return subshell.status;
+  };
+
+  // A background job must not consume the shell's input.
   const gated = createTerminalGate(shell);
-  // a background job must not consume the shell's input
   gated?.gate.setState("background");
   const jobDescriptors =
     gated?.descriptors ??
     (isInteractive ? process.descriptors : new Map([...process.descriptors, [0, DEV_NULL] as const]));
+
   const { first, rest } = chain;
   const isSinglePipeline = rest.length === 0 && !first.isNegated;
   const children = isSinglePipeline
     ? startPipeline(shell, first.commands, jobDescriptors, prepareBackground)
-    : [
-        shell.fork(
-          function* (subshell) {
-            prepareBackground(subshell);
-            yield* runChain(subshell, chain, true);
-            return subshell.status;
-          },
-          jobDescriptors,
-          isInteractive || undefined,
-        ),
-      ];
+    : [shell.fork(runWholeChain, jobDescriptors, isInteractive || undefined)];
   const job = shell.jobs.add(children, chain.text, gated?.gate);
   shell.status = 0;
   if (isInteractive && shell.isBash) yield* wait(shell.print(`[${job.number}] ${shell.jobs.lastPid}\n`));
@@ -115,7 +114,8 @@ function startPipeline(
       subshell.conditionDepth = conditionDepth;
       return runCommand(subshell, command, true);
     };
-    children.push(shell.fork(run, descriptors, (prepare && shell.isInteractive) || undefined));
+    const isGroupLeader = prepare !== undefined && shell.isInteractive;
+    children.push(shell.fork(run, descriptors, isGroupLeader || undefined));
     input = outputPipe?.reader;
   }
   return children;
@@ -151,10 +151,9 @@ function* waitForPipeline(
   children: readonly Child[],
   lastpipeStatus: readonly number[] = [],
 ): Steps<number> {
-  const statuses = [
-    ...(yield* wait(shell.process.until(Promise.all(children.map((child) => child.exited))))),
-    ...lastpipeStatus,
-  ];
+  const allExited = Promise.all(children.map((child) => child.exited));
+  const childStatuses = yield* wait(shell.process.until(allExited));
+  const statuses = [...childStatuses, ...lastpipeStatus];
   shell.pipeStatus = statuses;
   const lastStatus = statuses[statuses.length - 1];
   if (lastpipeStatus.length === 0) yield* reportFatalSignal(shell, children[children.length - 1]);
@@ -174,7 +173,14 @@ export function* reportFatalSignal(shell: Shell, { endedBy, pid }: Child): Steps
 /** The kinds of command whose failure triggers `set -e`. For compound commands, an inner command triggers it. */
 const ERREXIT_KINDS = new Set<ShellCommand["kind"]>(["simple", "subshell", "number", "test"]);
 
-function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, isLast: boolean): Steps<void> {
+/** Whether a failure of the pipeline triggers the ERR trap and `set -e`. */
+function treatsFailureAsError(shell: Shell, { commands, isNegated }: Pipeline): boolean {
+  if (shell.pendingJump || shell.conditionDepth > 0 || isNegated) return false;
+  return commands.length !== 1 || ERREXIT_KINDS.has(commands[0].kind);
+}
+
+function* runPipeline(shell: Shell, pipeline: Pipeline, isLast: boolean): Steps<void> {
+  const { commands, isNegated, isTimed } = pipeline;
   const startedAt = shell.process.now();
   const run = (): Steps<number> => {
     if (commands.length === 1) return runCommand(shell, commands[0], isLast && !isNegated && !isTimed);
@@ -184,21 +190,15 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   };
   const result = isNegated ? yield* runCondition(shell, run) : yield* run();
   afterCommand(shell, commands[0], result);
+
   const status = isNegated ? Number(result === 0) : result;
   shell.status = status;
   if (commands.length === 1) shell.pipeStatus = [status];
   if (isTimed) yield* wait(shell.print(formatElapsed(shell.process.now() - startedAt, shell.isBash)));
   if (shell.traps.isPending) yield* runTraps(shell);
   shell.traps.throwIfInterrupted();
-  // The rest handles failures that trigger the ERR trap and `set -e`.
-  if (
-    status === 0 ||
-    shell.pendingJump ||
-    shell.conditionDepth > 0 ||
-    isNegated ||
-    (commands.length === 1 && !ERREXIT_KINDS.has(commands[0].kind))
-  )
-    return;
+
+  if (status === 0 || !treatsFailureAsError(shell, pipeline)) return;
   const trap = shell.traps.get("ERR");
   if (trap) yield* wait(shell.evaluate(trap));
   if (shell.options.has("errexit")) throw new ShellExit(status);
@@ -232,6 +232,7 @@ export function* runCommand(shell: Shell, command: ShellCommand, isLast: boolean
   }
 }
 
+/** Runs a compound command. `if` is handled inline, to save a stack frame for each level of a recursive script. */
 function* runCompound(
   shell: Shell,
   command: Exclude<ShellCommand, { kind: "simple" }>,
@@ -240,57 +241,24 @@ function* runCompound(
   switch (command.kind) {
     case "group":
       return yield* runList(shell, command.body, isLast);
-    case "subshell": {
-      const { conditionDepth } = shell;
-      const child = shell.fork((subshell) => {
-        subshell.conditionDepth = conditionDepth;
-        return runList(subshell, command.body, true);
-      });
-      const status = yield* wait(shell.process.until(child.exited));
-      yield* reportFatalSignal(shell, child);
-      return status;
-    }
+    case "subshell":
+      return yield* runSubshell(shell, command.body);
     case "if":
       for (const { test, body } of command.branches) {
-        const supervisor = supervisorOf(shell);
-        const skippedBefore = supervisor?.counts.skippedPrograms;
-        const status = yield* runCondition(shell, () => runList(shell, test));
-        // If the condition skipped an unsimulated program, its result is unknown. Stop simulating, because running the
-        // wrong branch could do harm.
-        if (supervisor?.counts.skippedPrograms !== skippedBefore) abandon(shell);
-        supervisor?.recordBranch();
+        const status = yield* runIfCondition(shell, test);
         if (shell.pendingJump) return status;
         if (status === 0) return yield* runList(shell, body, isLast);
       }
       return command.otherwise ? yield* runList(shell, command.otherwise, isLast) : 0;
-    case "while": {
-      const shouldContinue = function* (): Steps<boolean> {
-        const hasSucceeded = (yield* runCondition(shell, () => runList(shell, command.test))) === 0;
-        return (command.isUntil ? !hasSucceeded : hasSucceeded) && !shell.pendingJump;
-      };
-      return yield* runLoop(shell, command, shouldContinue);
-    }
+    case "while":
+      return yield* runLoop(shell, command, whileAdvancer(shell, command));
     case "for": {
       const words = command.words ? yield* expandWords(shell, command.words) : [...shell.positional];
-      let wordIndex = 0;
-      return yield* runLoop(shell, command, () => {
-        if (wordIndex === words.length) return false;
-        if (shell.isBash && shell.options.has("xtrace"))
-          shell.process.background(trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
-        shell.variables.set(command.name, words[wordIndex++]);
-        return true;
-      });
+      return yield* runLoop(shell, command, forAdvancer(shell, command, words));
     }
     // for ((start; test; step))
-    case "count": {
-      const [start, test, step] = command.expressions;
-      let isFirst = true;
-      return yield* runLoop(shell, command, function* () {
-        yield* expandToNumber(shell, isFirst ? start : step);
-        isFirst = false;
-        return test.parts.length === 0 || (yield* expandToNumber(shell, test)) !== 0n;
-      });
-    }
+    case "count":
+      return yield* runLoop(shell, command, arithmeticForAdvancer(shell, command));
     case "case":
       return yield* runCase(shell, command, isLast);
     case "function":
@@ -304,8 +272,72 @@ function* runCompound(
   }
 }
 
-/** Runs a loop. `advance` is called before each iteration, and returns whether the body should run. */
-function* runLoop(shell: Shell, command: Loop, advance: () => Steps<boolean> | boolean): Steps<number> {
+function* runSubshell(shell: Shell, body: CommandList): Steps<number> {
+  const { conditionDepth } = shell;
+  const child = shell.fork((subshell) => {
+    subshell.conditionDepth = conditionDepth;
+    return runList(subshell, body, true);
+  });
+  const status = yield* wait(shell.process.until(child.exited));
+  yield* reportFatalSignal(shell, child);
+  return status;
+}
+
+function* runIfCondition(shell: Shell, test: CommandList): Steps<number> {
+  const supervisor = supervisorOf(shell);
+  const skippedBefore = supervisor?.counts.skippedPrograms;
+  const status = yield* runCondition(shell, () => runList(shell, test));
+  // If the condition skipped an unsimulated program, its result is unknown. Stop simulating, because running the
+  // wrong branch could do harm.
+  if (supervisor?.counts.skippedPrograms !== skippedBefore) abandon(shell);
+  supervisor?.recordBranch();
+  return status;
+}
+
+/** Prepares the next iteration of a loop, and returns whether the body should run. */
+type LoopAdvancer = () => Steps<boolean> | boolean;
+
+function whileAdvancer(shell: Shell, command: ShellCommandOfKind<"while">): LoopAdvancer {
+  return function* (): Steps<boolean> {
+    const hasSucceeded = (yield* runCondition(shell, () => runList(shell, command.test))) === 0;
+    return (command.isUntil ? !hasSucceeded : hasSucceeded) && !shell.pendingJump;
+  };
+}
+
+function forAdvancer(shell: Shell, command: ShellCommandOfKind<"for">, words: readonly string[]): LoopAdvancer {
+  let wordIndex = 0;
+  return () => {
+    if (wordIndex === words.length) return false;
+    if (shell.isBash && shell.options.has("xtrace"))
+      shell.process.background(trace(shell, `for ${command.name} in ${command.text ?? '"$@"'}`));
+    shell.variables.set(command.name, words[wordIndex++]);
+    return true;
+  };
+}
+
+function arithmeticForAdvancer(shell: Shell, command: ShellCommandOfKind<"count">): LoopAdvancer {
+  const [start, test, step] = command.expressions;
+  let isFirst = true;
+  return function* (): Steps<boolean> {
+    yield* expandToNumber(shell, isFirst ? start : step);
+    isFirst = false;
+    return test.parts.length === 0 || (yield* expandToNumber(shell, test)) !== 0n;
+  };
+}
+
+/** Applies a pending `break`, `continue` or `return` to the innermost loop, and returns what that loop must do. */
+function applyPendingJump(shell: Shell): "break" | "continue" {
+  const { pendingJump: jump } = shell;
+  if (!jump) return "continue";
+  if (jump.kind === "return") return "break";
+  jump.levels--;
+  // If levels remain, as after `break 2`, the jump stays pending for an outer loop.
+  if (jump.levels > 0) return "break";
+  shell.pendingJump = undefined;
+  return jump.kind;
+}
+
+function* runLoop(shell: Shell, command: Loop, advance: LoopAdvancer): Steps<number> {
   const supervisor = supervisorOf(shell);
   const watch = supervisor?.isActive ? new LoopWatch(shell, supervisor, command) : undefined;
   let status = 0;
@@ -316,20 +348,14 @@ function* runLoop(shell: Shell, command: Loop, advance: () => Steps<boolean> | b
       const shouldContinue = typeof resultOrSteps === "boolean" ? resultOrSteps : yield* resultOrSteps;
       supervisor?.recordBranch();
       if (!shouldContinue) break;
+
       watch?.beginIteration();
       const turn = shell.process.turn();
       if (turn) yield* wait(turn);
       shell.traps.throwIfInterrupted();
       status = yield* runList(shell, command.body);
       watch?.endIteration();
-      const { pendingJump: jump } = shell;
-      if (!jump) continue;
-      if (jump.kind === "return") break;
-      jump.levels--;
-      // If levels remain, as after `break 2`, the jump stays pending for an outer loop.
-      if (jump.levels > 0) break;
-      shell.pendingJump = undefined;
-      if (jump.kind === "break") break;
+      if (applyPendingJump(shell) === "break") break;
     }
     // Clear a pending `break` or `continue` that has no more loops to leave. The loop's condition can also run these
     // commands.
@@ -341,26 +367,31 @@ function* runLoop(shell: Shell, command: Loop, advance: () => Steps<boolean> | b
   return status;
 }
 
+function* matchesAnyPattern(shell: Shell, patterns: readonly ShellWord[], text: string): Steps<boolean> {
+  for (const pattern of patterns) {
+    if (matchesPattern(shell, yield* expandToPattern(shell, pattern), text)) return true;
+  }
+  return false;
+}
+
 function* runCase(
   shell: Shell,
-  { word, text: sourceText, branches }: ShellCommand & { readonly kind: "case" },
+  { word, text: sourceText, branches }: ShellCommandOfKind<"case">,
   isLast: boolean,
 ): Steps<number> {
   const text = yield* expandToString(shell, word);
   supervisorOf(shell)?.recordBranch();
   if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${sourceText} in`));
+
   let status = 0;
-  let isMatched = false;
+  let fallsThrough = false;
   for (const { patterns, body, end } of branches) {
-    for (const pattern of isMatched ? [] : patterns) {
-      isMatched = matchesPattern(shell, yield* expandToPattern(shell, pattern), text);
-      if (isMatched) break;
-    }
-    if (!isMatched) continue;
+    const shouldRun = fallsThrough || (yield* matchesAnyPattern(shell, patterns, text));
+    if (!shouldRun) continue;
     status = yield* runList(shell, body, isLast && end === ";;");
     if (end === ";;" || shell.pendingJump) return status;
     // `;&` falls through to the next body, and `;;&` goes on to test the next patterns.
-    isMatched = end === ";&";
+    fallsThrough = end === ";&";
   }
   return status;
 }

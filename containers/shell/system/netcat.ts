@@ -54,42 +54,69 @@ async function relay(
 const isUdpPortOpen = (process: Process, stream: Duplex): Promise<boolean> =>
   process.until(new Promise((resolve) => stream.write("X", (error) => resolve(!error))));
 
+/** One address and port to connect to. */
+interface NetcatTarget {
+  readonly address: string;
+  readonly port: number;
+  /** The host as messages show it. */
+  readonly hostLabel: string;
+  readonly timeoutMs: number | undefined;
+}
+
+async function logVerbose(process: Process, options: CommandOptions, text: string): Promise<void> {
+  if (options.has("v")) await process.stderr.write(`${text}\n`);
+}
+
+const successMessage = ({ hostLabel, port }: NetcatTarget, protocol: "tcp" | "udp"): string =>
+  `Connection to ${hostLabel} ${port} port [${protocol}/${SERVICES[port] ?? "*"}] succeeded!`;
+
+/** Rethrows an error that is not a network failure. */
+function describeTcpFailure({ files }: Process, error: unknown): string {
+  if (error instanceof OperationTimeoutError)
+    return `timed out: ${isGnu(files) ? "Operation now in progress" : "Operation in progress"}`;
+  if (error instanceof SystemError) return `failed: ${error.message}`;
+  throw error;
+}
+
+async function tryUdp(process: Process, options: CommandOptions, target: NetcatTarget): Promise<boolean> {
+  const { address, port, timeoutMs } = target;
+  const stream = connectUdp(process, address, port);
+  // UDP has no handshake, so `-v` probes the port before it reports success.
+  if (options.has("v") && !(await isUdpPortOpen(process, stream))) return false;
+  await logVerbose(process, options, successMessage(target, "udp"));
+  if (options.has("z")) stream.destroy();
+  else await relay(process, options, wrapConnection(process, stream, address), timeoutMs);
+  return true;
+}
+
+async function tryTcp(process: Process, options: CommandOptions, target: NetcatTarget): Promise<boolean> {
+  const { address, port, hostLabel, timeoutMs } = target;
+  try {
+    const stream = await withTimeout(process, timeoutMs, dial(process, address, port));
+    const connection = wrapConnection(process, stream, address);
+    await logVerbose(process, options, successMessage(target, "tcp"));
+    if (options.has("z")) connection.stream.destroy();
+    else await relay(process, options, connection, timeoutMs);
+    return true;
+  } catch (error) {
+    const failure = describeTcpFailure(process, error);
+    await logVerbose(process, options, `nc: connect to ${hostLabel} port ${port} (tcp) ${failure}`);
+    return false;
+  }
+}
+
+/**
+ * Connects and relays data. TCP tries each of the host's addresses, and UDP only the first. Returns whether it
+ * connected.
+ */
 async function connectTo(process: Process, options: CommandOptions, host: string, port: number): Promise<boolean> {
-  const logVerbose = async (text: string): Promise<void> => {
-    if (options.has("v")) await process.stderr.write(`${text}\n`);
-  };
   const timeoutOption = options.value("w");
   const timeoutMs = timeoutOption === undefined ? undefined : parseDuration(timeoutOption);
   for (const address of await resolveAddresses(process, host)) {
     const hostLabel = address === host ? host : `${host} (${address})`;
-    if (options.has("u")) {
-      const stream = connectUdp(process, address, port);
-      // UDP has no handshake, so `-v` probes the port before it reports success.
-      if (options.has("v") && !(await isUdpPortOpen(process, stream))) return false;
-      await logVerbose(`Connection to ${hostLabel} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
-      if (options.has("z")) stream.destroy();
-      else await relay(process, options, wrapConnection(process, stream, address), timeoutMs);
-      return true;
-    }
-    try {
-      const connection = wrapConnection(
-        process,
-        await withTimeout(process, timeoutMs, dial(process, address, port)),
-        address,
-      );
-      await logVerbose(`Connection to ${hostLabel} ${port} port [tcp/${SERVICES[port] ?? "*"}] succeeded!`);
-      if (options.has("z")) connection.stream.destroy();
-      else await relay(process, options, connection, timeoutMs);
-      return true;
-    } catch (error) {
-      if (error instanceof OperationTimeoutError)
-        await logVerbose(
-          `nc: connect to ${hostLabel} port ${port} (tcp) timed out: ${isGnu(process.files) ? "Operation now in progress" : "Operation in progress"}`,
-        );
-      else if (error instanceof SystemError)
-        await logVerbose(`nc: connect to ${hostLabel} port ${port} (tcp) failed: ${error.message}`);
-      else throw error;
-    }
+    const target: NetcatTarget = { address, port, hostLabel, timeoutMs };
+    if (options.has("u")) return tryUdp(process, options, target);
+    if (await tryTcp(process, options, target)) return true;
   }
   return false;
 }
@@ -101,17 +128,20 @@ export const openNetcat: Program = withErrorReporting(async (process) => {
     const port = parsePort(options.value("p") ?? ports[0] ?? host);
     return listen(process, options, port, [], `Listening on 0.0.0.0 ${port}`);
   }
+
   if (host === undefined || ports.length === 0) throw new UsageError("missing port number");
   if ((await resolveAddresses(process, host)).length === 0) {
     const reason = isGnu(process.files) ? "Name or service not known" : "Name does not resolve";
     await process.stderr.write(`nc: getaddrinfo for host "${host}" port ${ports[0]}: ${reason}\n`);
     return 1;
   }
+
   let hasConnected = false;
-  for (const text of ports) {
-    const [first, last = first] = text.split("-");
-    for (let port = parsePort(first); port <= parsePort(last); port++)
+  for (const portOrRange of ports) {
+    const [first, last = first] = portOrRange.split("-");
+    for (let port = parsePort(first); port <= parsePort(last); port++) {
       if (await connectTo(process, options, host, port)) hasConnected = true;
+    }
   }
   return hasConnected ? 0 : 1;
 });

@@ -16,6 +16,10 @@ interface NsenterOptions {
   readonly command: readonly string[];
 }
 
+/** Whether an option is `--mount` or `--all`, or includes their short forms `-m` or `-a`. */
+const selectsMountNamespace = (option: string): boolean =>
+  /^-[a-zA-Z]*[ma]/.test(option) || /^--(?:mount|all)\b/.test(option);
+
 function parseArguments(args: readonly string[]): NsenterOptions {
   let target: string | undefined;
   let file: string | undefined;
@@ -29,11 +33,14 @@ function parseArguments(args: readonly string[]): NsenterOptions {
     else if (NAMESPACE.test(word)) {
       const mountFile = /^--mount=(.*)$/s.exec(word)?.[1];
       file = mountFile ?? file;
-      entersMounts ||= /^-[a-zA-Z]*[ma]/.test(word) || /^--(?:mount|all)\b/.test(word);
+      entersMounts ||= selectsMountNamespace(word);
     } else break;
   }
   if (args[index] === "--") index++;
-  return { file: entersMounts ? (file ?? `/proc/${target ?? "self"}/ns/mnt`) : undefined, command: args.slice(index) };
+
+  const command = args.slice(index);
+  if (!entersMounts) return { file: undefined, command };
+  return { file: file ?? `/proc/${target ?? "self"}/ns/mnt`, command };
 }
 
 export const nsenter: Program = async (process) => {
@@ -43,12 +50,15 @@ export const nsenter: Program = async (process) => {
     await printError(process, `can't open '${file}': Permission denied`);
     return 1;
   }
+
   // In a path such as /rootfs/proc/1/ns/mnt, the part before /proc is where the node's disk is mounted.
   const [, root, pid] = /^(.*)\/proc\/(\w+)\/ns\/mnt$/s.exec(file ?? "") ?? [];
   if (file !== undefined && (root === undefined || !process.files.kind(`${root}/proc/${pid}`))) {
     await printError(process, `can't open '${file}': No such file or directory`);
     return 1;
   }
+
   const child = await startOrReport(process, args, root ? process.files.onNode(root) : undefined);
+  // A number is the exit code for a command that could not be started.
   return typeof child === "number" ? child : process.until(child.exited);
 };

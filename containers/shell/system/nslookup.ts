@@ -5,19 +5,24 @@ import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } 
 import { type LookupRequest, readRequest, recordText, serverFor } from "./dns/request.js";
 import { isAddress, query, resolveAddresses, resolverConfig, reverseLookUp } from "./dns/resolver.js";
 
+interface NslookupQuery {
+  readonly name: string;
+  readonly type: RecordType;
+}
+
 /**
  * Lists the queries to send. Busybox applies the search list only to names without a dot, and then queries every
  * domain.
  */
-function listQueries(process: Process, { name, types }: LookupRequest): readonly (readonly [string, RecordType])[] {
+function listQueries(process: Process, { name, types }: LookupRequest): readonly NslookupQuery[] {
   const reverse = reverseName(name);
-  const recordTypes: readonly RecordType[] = types.length > 0 ? types : reverse ? ["PTR"] : ["A", "AAAA"];
+  const defaultTypes: readonly RecordType[] = reverse ? ["PTR"] : ["A", "AAAA"];
+  const recordTypes = types.length > 0 ? types : defaultTypes;
   const { search } = resolverConfig(process.files);
-  return recordTypes.flatMap((type): readonly (readonly [string, RecordType])[] => {
-    if (type === "PTR") return [[reverse ?? name, type]];
-    return name.includes(".") || search.length === 0
-      ? [[name, type]]
-      : search.map((domain) => [`${name}.${domain}`, type]);
+  return recordTypes.flatMap((type): readonly NslookupQuery[] => {
+    if (type === "PTR") return [{ name: reverse ?? name, type }];
+    if (name.includes(".") || search.length === 0) return [{ name, type }];
+    return search.map((domain) => ({ name: `${name}.${domain}`, type }));
   });
 }
 
@@ -29,11 +34,12 @@ function answerText(name: string, answer: LookupAnswer): string {
 export const nslookup: Program = async (process) => {
   const request = readRequest(process.args);
   const address = await serverFor(process, request.server);
-  const replies: (readonly [string, LookupAnswer])[] = [];
+  const replies: { name: string; answer: LookupAnswer }[] = [];
   try {
-    for (const [name, type] of address === undefined ? [] : listQueries(process, request)) {
+    const queries = address === undefined ? [] : listQueries(process, request);
+    for (const { name, type } of queries) {
       const answer = await query(process, name, type, address);
-      if (answer) replies.push([name, answer]);
+      if (answer) replies.push({ name, answer });
     }
   } catch (error) {
     if (!(error instanceof DnsError)) throw error;
@@ -44,12 +50,12 @@ export const nslookup: Program = async (process) => {
     await process.stdout.write(";; connection timed out; no servers could be reached\n\n");
     return 1;
   }
-  const text = replies.map(([name, answer]) => answerText(name, answer)).join("");
-  await process.stdout.write(
-    `Server:\t\t${request.server ?? address}\nAddress:\t${address.includes(":") ? `[${address}]` : address}:53\n\n${text}`,
-  );
+
+  const text = replies.map(({ name, answer }) => answerText(name, answer)).join("");
+  const serverHost = address.includes(":") ? `[${address}]` : address;
+  await process.stdout.write(`Server:\t\t${request.server ?? address}\nAddress:\t${serverHost}:53\n\n${text}`);
   // Exit with 1 if any query failed, even if other queries found records.
-  return replies.some(([, { rcode }]) => rcode !== 0) ? 1 : 0;
+  return replies.some(({ answer }) => answer.rcode !== 0) ? 1 : 0;
 };
 
 /** The nslookup of busybox 1.28 and earlier. It uses the normal resolver, and looks up each address in reverse. */
@@ -63,6 +69,7 @@ export const nslookup128: Program = async (process) => {
     return 1;
   }
   await process.stdout.write(`Server:    ${server ?? address}\n${await formatAddress(address, 0)}\n`);
+
   const found = isAddress(name) ? [name] : await resolveAddresses(process, name);
   if (found.length === 0) {
     await printError(process, `can't resolve '${name}'`);

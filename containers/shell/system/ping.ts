@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
-import { CommandError, readOptions, UsageError } from "../options.js";
+import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { resolveAddresses } from "./dns/resolver.js";
 import { parseDuration } from "./sleep.js";
 
@@ -24,50 +24,85 @@ async function isReachable(process: Process, address: string): Promise<boolean> 
   }
 }
 
+/** Pings an address until the count (`-c`) or the deadline (`-w`) is reached, or SIGINT arrives. */
+class PingSession {
+  private sent = 0;
+  private received = 0;
+  private isInterrupted = false;
+  private readonly interruption: Promise<void>;
+  private readonly dataBytes: number;
+  private readonly intervalMs: number;
+  private readonly deadline: number;
+
+  constructor(
+    private readonly process: Process,
+    private readonly options: CommandOptions,
+  ) {
+    this.dataBytes = Number(options.value("s") ?? 56);
+    this.intervalMs = parseDuration(options.value("i") ?? "1");
+    this.deadline = process.now() + parseDuration(options.value("w") ?? "infinity");
+    this.interruption = new Promise((resolve) => {
+      process.on("INT", () => {
+        this.isInterrupted = true;
+        resolve();
+      });
+    });
+  }
+
+  async run(host: string, address: string): Promise<number> {
+    const { process, options } = this;
+    const count = Number(options.value("c") ?? Number.POSITIVE_INFINITY);
+    await process.stdout.write(`PING ${host} (${address}): ${this.dataBytes} data bytes\n`);
+    while (this.sent < count && this.mayContinue()) {
+      if (this.sent > 0) await this.sleep(this.intervalMs);
+      if (this.mayContinue()) await this.sendPacket(address);
+    }
+
+    // Like the real ping, wait for a late reply before reporting packet loss.
+    if (this.received < this.sent && !this.isInterrupted) {
+      const replyTimeoutMs = parseDuration(options.value("W") ?? "10");
+      const remainingMs = Math.max(0, this.deadline - process.now());
+      await this.sleep(Math.min(replyTimeoutMs, remainingMs));
+    }
+
+    await process.stdout.write(this.formatStatistics(host));
+    return this.received > 0 ? 0 : 1;
+  }
+
+  private mayContinue(): boolean {
+    return !this.isInterrupted && this.process.now() < this.deadline;
+  }
+
+  private sleep(ms: number): Promise<void> {
+    return Promise.race([this.process.sleep(ms), this.interruption]);
+  }
+
+  private async sendPacket(address: string): Promise<void> {
+    const { process, options } = this;
+    this.sent++;
+    if (!(await isReachable(process, address))) return;
+    const size = this.dataBytes + ICMP_HEADER_BYTES;
+    if (!options.has("q"))
+      await process.stdout.write(
+        `${size} bytes from ${address}: seq=${this.received} ttl=64 time=${ROUND_TRIP_MS} ms\n`,
+      );
+    this.received++;
+  }
+
+  private formatStatistics(host: string): string {
+    const { sent, received } = this;
+    const lossPercent = sent === 0 ? 0 : Math.floor((100 * (sent - received)) / sent);
+    const roundTripLine =
+      received > 0 ? `round-trip min/avg/max = ${ROUND_TRIP_MS}/${ROUND_TRIP_MS}/${ROUND_TRIP_MS} ms\n` : "";
+    return `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lossPercent}% packet loss\n${roundTripLine}`;
+  }
+}
+
 export const ping: Program = async (process) => {
   const options = readOptions(process.args, "c:w:W:i:s:qn4t:I:A");
   const [host] = options.rest;
   if (host === undefined) throw new UsageError("usage: ping [OPTIONS] HOST");
   const [address] = await resolveAddresses(process, host);
   if (address === undefined) throw new CommandError(`bad address '${host}'`);
-  const count = Number(options.value("c") ?? Number.POSITIVE_INFINITY);
-  const size = Number(options.value("s") ?? 56);
-  const intervalMs = parseDuration(options.value("i") ?? "1");
-  const deadline = process.now() + parseDuration(options.value("w") ?? "infinity");
-  let sent = 0;
-  let received = 0;
-  let isStopped = false;
-  let stop = (): void => {};
-  const stopped = new Promise<void>((resolve) => {
-    stop = resolve;
-  });
-  process.on("INT", () => {
-    isStopped = true;
-    stop();
-  });
-  await process.stdout.write(`PING ${host} (${address}): ${size} data bytes\n`);
-  while (sent < count && !isStopped && process.now() < deadline) {
-    if (sent > 0) await Promise.race([process.sleep(intervalMs), stopped]);
-    if (isStopped || process.now() >= deadline) break;
-    sent++;
-    if (!(await isReachable(process, address))) continue;
-    if (!options.has("q"))
-      await process.stdout.write(
-        `${size + ICMP_HEADER_BYTES} bytes from ${address}: seq=${received} ttl=64 time=${ROUND_TRIP_MS} ms\n`,
-      );
-    received++;
-  }
-  // Like the real ping, wait for a late reply before reporting packet loss.
-  if (received < sent && !isStopped)
-    await Promise.race([
-      process.sleep(Math.min(parseDuration(options.value("W") ?? "10"), Math.max(0, deadline - process.now()))),
-      stopped,
-    ]);
-  const lossPercent = sent === 0 ? 0 : Math.floor((100 * (sent - received)) / sent);
-  const roundTripLine =
-    received > 0 ? `round-trip min/avg/max = ${ROUND_TRIP_MS}/${ROUND_TRIP_MS}/${ROUND_TRIP_MS} ms\n` : "";
-  await process.stdout.write(
-    `\n--- ${host} ping statistics ---\n${sent} packets transmitted, ${received} packets received, ${lossPercent}% packet loss\n${roundTripLine}`,
-  );
-  return received > 0 ? 0 : 1;
+  return new PingSession(process, options).run(host, address);
 };

@@ -1,6 +1,6 @@
 /** The non-interactive account commands of shadow-utils, such as `useradd`. */
 import type { Process, Program } from "../../program.js";
-import { CommandError, readOptions, UsageError } from "../options.js";
+import { CommandError, type CommandOptions, readOptions, UsageError } from "../options.js";
 import { lookUpId, readGroups, readUsers } from "../users.js";
 import {
   addGroup,
@@ -32,6 +32,27 @@ const requireGroupId = (process: Process, word: string): number => {
   return id;
 };
 
+/** Returns the groups that `-G` lists. Throws if one does not exist. */
+function readExtraGroups(process: Process, options: CommandOptions): readonly string[] {
+  const extraGroups = (options.value("G") ?? "").split(",").filter(Boolean);
+  for (const group of extraGroups) requireGroupId(process, group);
+  return extraGroups;
+}
+
+/** Returns the UID that `-u` requests, or else a free one. */
+function chooseUid({ files }: Process, options: CommandOptions, createsUserGroup: boolean): number {
+  const users = readUsers(files);
+  const requestedUid = options.value("u");
+  if (requestedUid === undefined) {
+    // The user's own group gets the same ID, so no group may have it either.
+    const accounts = createsUserGroup ? [users, readGroups(files)] : [users];
+    return allocateId(accounts, { kind: "uid", wanted: undefined, isSystem: options.has("r"), isLast: true });
+  }
+  if (users.some(({ id }) => String(id) === requestedUid) && !options.has("o"))
+    throw new CommandError(`UID ${requestedUid} is not unique`);
+  return Number(requestedUid);
+}
+
 export const useradd: Program = (process) => {
   const options = readOptions(
     process.args,
@@ -45,24 +66,14 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
   const createsUserGroup = !options.has("g") && !options.has("N");
   if (createsUserGroup && groups.some((account) => account.name === name))
     throw new CommandError(`group ${name} exists - if you want to add this user to that group, use -g.`);
-  const requestedUid = options.value("u");
-  if (requestedUid !== undefined && users.some(({ id }) => String(id) === requestedUid) && !options.has("o"))
-    throw new CommandError(`UID ${requestedUid} is not unique`);
-  const uid =
-    requestedUid === undefined
-      ? allocateId(createsUserGroup ? [users, groups] : [users], {
-          kind: "uid",
-          wanted: requestedUid,
-          isSystem: options.has("r"),
-          isLast: true,
-        })
-      : Number(requestedUid);
-  const extraGroups = (options.value("G") ?? "").split(",").filter(Boolean);
-  for (const group of extraGroups) requireGroupId(process, group);
+
+  const uid = chooseUid(process, options, createsUserGroup);
+  const extraGroups = readExtraGroups(process, options);
   const defaultGid = options.has("N") ? USERS_GID : uid;
   const gid = options.has("g") ? requireGroupId(process, options.value("g") ?? "") : defaultGid;
   const home = options.value("d") ?? `/home/${name}`;
   const user = { name, uid, gid, comment: options.value("c") ?? "", home, shell: options.value("s") ?? "/bin/sh" };
+
   addUser(process, user);
   if (createsUserGroup) addGroup(process, name, gid);
   for (const group of extraGroups) addToGroup(process, name, group);
@@ -78,16 +89,15 @@ export const groupadd: Program = (process) => {
     if (options.has("f")) return 0;
     throw new CommandError(`group '${name}' already exists`);
   }
+
   const requestedGid = options.value("g");
   if (requestedGid !== undefined && groups.some(({ id }) => String(id) === requestedGid) && !options.has("o"))
     throw new CommandError(`GID '${requestedGid}' already exists`);
-  addGroup(
-    process,
-    name,
+  const gid =
     requestedGid === undefined
-      ? allocateId([groups], { kind: "gid", wanted: requestedGid, isSystem: options.has("r"), isLast: true })
-      : Number(requestedGid),
-  );
+      ? allocateId([groups], { kind: "gid", wanted: undefined, isSystem: options.has("r"), isLast: true })
+      : Number(requestedGid);
+  addGroup(process, name, gid);
   return 0;
 };
 
@@ -96,8 +106,8 @@ export const usermod: Program = (process) => {
   const name = checkNameAndPrivilege(process, options.rest[0], ETC.passwd);
   const user = readUsers(process.files).find((account) => account.name === name);
   if (!user) throw new CommandError(`user '${name}' does not exist`);
-  const requestedGroups = (options.value("G") ?? "").split(",").filter(Boolean);
-  for (const group of requestedGroups) requireGroupId(process, group);
+  const requestedGroups = readExtraGroups(process, options);
+
   const fields = [...user.fields];
   // These options set consecutive fields of /etc/passwd: UID, GID, comment, home and shell.
   for (const [i, letter] of ["u", "g", "c", "d", "s"].entries()) {
@@ -106,6 +116,7 @@ export const usermod: Program = (process) => {
       fields[PASSWD_FIELD.uid + i] = letter === "g" ? String(requireGroupId(process, value)) : value;
   }
   changeLines(process, ETC.passwd, (line) => (line.startsWith(`${name}:`) ? fields.join(":") : line));
+
   if (options.has("G") && !options.has("a")) removeFromGroups(process, name);
   for (const group of requestedGroups) addToGroup(process, name, group);
   return 0;
@@ -120,6 +131,8 @@ export const userdel: Program = async (process) => {
     await process.until(process.run({ args: ["rm", "-rf", user.fields[PASSWD_FIELD.home]] }).exited);
   removeLine(process, ETC.passwd, name);
   removeFromGroups(process, name);
+
+  // Remove the group with the user's name, unless it is another user's primary group.
   const group = readGroups(process.files).find((account) => account.name === name);
   if (group && !readUsers(process.files).some(({ fields }) => Number(fields[PASSWD_FIELD.gid]) === group.id))
     removeLine(process, ETC.group, name);

@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
-import { readOptions } from "../options.js";
+import { type CommandOptions, readOptions } from "../options.js";
 
 const FOLDER = "/proc/sys";
 const FILE = "/etc/sysctl.conf";
@@ -10,9 +10,12 @@ const FILE = "/etc/sysctl.conf";
 /** Returns the file for a parameter, written as `net.ipv4.ip_forward` or `net/ipv4/ip_forward`. */
 const pathOf = (name: string): string => `${FOLDER}/${name.replaceAll(".", "/")}`;
 
-function listParameters({ files }: Process, path: string): string[] {
+const readFileText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
+
+function listParameters(process: Process, path: string): string[] {
+  const { files } = process;
   if (files.kind(path) !== "directory") return [path.slice(FOLDER.length + 1).replaceAll("/", ".")];
-  return files.names(path).flatMap((name) => listParameters({ files } as Process, `${path}/${name}`));
+  return files.names(path).flatMap((name) => listParameters(process, `${path}/${name}`));
 }
 
 /** Parses a sysctl.conf file into `name=value` strings. */
@@ -23,39 +26,44 @@ const parseSettingsFile = (text: string): string[] =>
     .filter((line) => line !== "" && !/^[#;]/.test(line))
     .map((line) => line.replace(/\s*=\s*/, "="));
 
+/** Returns what to do: each item is a `name` to read or a `name=value` to write. */
+function listRequests(process: Process, options: CommandOptions): readonly string[] {
+  if (options.has("a")) return listParameters(process, FOLDER);
+  if (!options.has("p")) return options.rest;
+  const paths = options.rest.length > 0 ? options.rest : [FILE];
+  return paths.flatMap((path) => parseSettingsFile(readFileText(process, path)));
+}
+
+/** Sets a parameter if `value` is given, and prints the parameter. Throws SystemError. */
+async function readOrWrite(process: Process, options: CommandOptions, name: string, value?: string): Promise<void> {
+  const path = pathOf(name);
+  if (process.files.kind(path) !== "file") throw new SystemError("ENOENT");
+  if (value !== undefined) {
+    process.files.write(path, `${value}\n`);
+    if (options.has("q")) return;
+  }
+  const text = value ?? readFileText(process, path).replace(/\n$/, "");
+  await process.stdout.write(options.has("n") ? `${text}\n` : `${name} = ${text}\n`);
+}
+
+function describeFailure(error: SystemError, name: string, value?: string): string {
+  if (error.code === "ENOENT") return `error: '${name}' is an unknown key`;
+  return `error ${value === undefined ? "reading" : "setting"} key '${name}': ${error.message}`;
+}
+
 export const sysctl: Program = async (process) => {
-  const { files } = process;
   const options = readOptions(process.args, "p,system aneqw");
-  let words: readonly string[] = options.rest;
-  if (options.has("a")) words = listParameters(process, FOLDER);
-  else if (options.has("p"))
-    words = (words.length > 0 ? words : [FILE]).flatMap((path) =>
-      parseSettingsFile(Buffer.from(files.read(path)).toString()),
-    );
+  const ignoresUnknownKeys = options.has("e");
   let code = 0;
-  for (const word of words) {
-    const [typedName, value] = word.split(/=(.*)/s, 2);
+  for (const request of listRequests(process, options)) {
+    const [typedName, value] = request.split(/=(.*)/s, 2);
     const name = typedName.replaceAll("/", ".");
     try {
-      if (files.kind(pathOf(name)) !== "file") throw new SystemError("ENOENT");
-      if (value !== undefined) files.write(pathOf(name), `${value}\n`);
-      const text =
-        value ??
-        Buffer.from(files.read(pathOf(name)))
-          .toString()
-          .replace(/\n$/, "");
-      if (value === undefined || !options.has("q"))
-        await process.stdout.write(`${options.has("n") ? "" : `${name} = `}${text}\n`);
+      await readOrWrite(process, options, name, value);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      const isUnknown = error.code === "ENOENT";
-      if (isUnknown && options.has("e")) continue;
-      await printError(
-        process,
-        isUnknown
-          ? `error: '${name}' is an unknown key`
-          : `error ${value === undefined ? "read" : "sett"}ing key '${name}': ${error.message}`,
-      );
+      if (error.code === "ENOENT" && ignoresUnknownKeys) continue;
+      await printError(process, describeFailure(error, name, value));
       code = 1;
     }
   }

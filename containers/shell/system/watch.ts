@@ -16,6 +16,9 @@ import { parseDuration } from "./sleep.js";
 /** The limit on captured output, which is more than fits on any screen. */
 const MAX_OUTPUT = 1024 * 1024;
 const TAB = 8;
+/** The date is omitted if it would leave fewer columns than this for the title. */
+const MIN_TITLE_COLUMNS = 10;
+const CLEAR_SCREEN = "\x1b[H\x1b[J";
 
 class WatchScreen implements FullScreen {
   status: number | undefined;
@@ -61,10 +64,10 @@ class WatchScreen implements FullScreen {
 
   private formatTitle(columns: number, title: string): string {
     const freeColumns = columns - textWidth(this.date);
-    const left = textWidth(title) < freeColumns ? title : `${prefixWithin(title, Math.max(0, freeColumns - 4))}...`;
-    return freeColumns < 10
-      ? prefixWithin(title, columns)
-      : `${left}${" ".repeat(Math.max(1, freeColumns - textWidth(left)))}${this.date}`;
+    if (freeColumns < MIN_TITLE_COLUMNS) return prefixWithin(title, columns);
+    const left = textWidth(title) < freeColumns ? title : `${prefixWithin(title, freeColumns - "... ".length)}...`;
+    const gap = " ".repeat(Math.max(1, freeColumns - textWidth(left)));
+    return left + gap + this.date;
   }
 }
 
@@ -98,14 +101,16 @@ export const watch: Program = async (process) => {
   const intervalMs = parseDuration(options.value("n") ?? "2");
   const line = options.rest.join(" ");
   const title = options.has("t") ? undefined : `Every ${(intervalMs / 1000).toFixed(1)}s: ${line}`;
+
   const terminal = process.descriptors.get(1)?.terminal && findTerminal(process);
   if (!terminal) {
     for (;;) {
-      await process.stdout.write(`\x1b[H\x1b[J${title === undefined ? "" : `${title}\n\n`}`);
+      await process.stdout.write(CLEAR_SCREEN + (title === undefined ? "" : `${title}\n\n`));
       await process.until(process.run({ args: ["sh", "-c", line] }).exited);
       await process.sleep(intervalMs);
     }
   }
+
   const screen = new WatchScreen(title, options.has("d"));
   const dateFormat = isGnu(process.files) ? `${process.machine.hostname}: %a %b %e %H:%M:%S %Y` : "%Y-%m-%d %H:%M:%S";
   let child: Child | undefined;

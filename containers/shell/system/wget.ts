@@ -39,8 +39,9 @@ function buildRequest(process: Process, options: CommandOptions, url: URL, autho
     "Content-Type": bytes && "application/x-www-form-urlencoded",
     "Content-Length": bytes && String(bytes.length),
   };
+  const methodWithoutBody = options.has("spider") ? "HEAD" : "GET";
   return {
-    method: bytes ? "POST" : options.has("spider") ? "HEAD" : "GET",
+    method: bytes ? "POST" : methodWithoutBody,
     url,
     headers: joinHeaders(defaultHeaders, userHeaders),
     body: bytes,
@@ -59,9 +60,17 @@ function loadTlsTrust({ files, env }: Process, options: CommandOptions): TlsTrus
   return files.kind(path) === "file" && files.may(path, "read") ? { ca: files.read(path) } : {};
 }
 
+const VERIFY_FAILED =
+  "error:0A000086:SSL routines:tls_post_process_server_certificate:certificate verify failed:ssl/statem/statem_clnt.c:2123";
+
 /** Formats the error of `ssl_client`, busybox's TLS helper. The leading hex number stands for OpenSSL's thread ID. */
 const tlsErrorMessage = ({ verifyFailure, message }: TlsError): string =>
-  `${verifyFailure ? "40B7E6C5F87F0000:error:0A000086:SSL routines:tls_post_process_server_certificate:certificate verify failed:ssl/statem/statem_clnt.c:2123:" : `40B7E6C5F87F0000:${message}:`}\nssl_client: SSL_connect\n`;
+  `40B7E6C5F87F0000:${verifyFailure ? VERIFY_FAILED : message}:\nssl_client: SSL_connect\n`;
+
+function formatResponseHead({ version, status, reason, headers }: HttpResponse): string {
+  const lines = [`HTTP/${version} ${status} ${reason}`, ...headers.map((pair) => pair.join(": "))];
+  return lines.map((line) => `  ${line}\n`).join("");
+}
 
 /** Requests a URL and follows redirects. Returns the final URL and its response. */
 async function fetchResponse(
@@ -78,6 +87,7 @@ async function fetchResponse(
   for (let redirectCount = 0; redirectCount <= MAX_REDIRECTS; redirectCount++) {
     if (url.protocol === "ftp:") throw new CommandError(notSimulatedMessage("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
+
     const trust = url.protocol === "https:" ? loadTlsTrust(process, options) : undefined;
     const onAttempt = async (address: string): Promise<void> => {
       await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);
@@ -85,24 +95,19 @@ async function fetchResponse(
       if (trust?.isOpen && !options.has("no-check-certificate") && redirectCount === 0)
         await printError(process, "note: TLS certificate validation not implemented");
     };
-    const reply = await withTimeout(
-      process,
-      timeoutMs,
-      sendRequest(process, { ...buildRequest(process, options, url, authority), trust }, onAttempt),
-    ).catch(async (error) => {
+    const request = { ...buildRequest(process, options, url, authority), trust };
+    const pendingReply = withTimeout(process, timeoutMs, sendRequest(process, request, onAttempt));
+    const reply = await pendingReply.catch(async (error) => {
       if (error instanceof TlsError && !trust?.isOpen) await process.stderr.write(tlsErrorMessage(error));
       throw error instanceof NameError ? new CommandError(`bad address '${authority}'`) : error;
     });
-    if (options.has("S"))
-      await process.stderr.write(
-        [`HTTP/${reply.version} ${reply.status} ${reply.reason}`, ...reply.headers.map((pair) => pair.join(": "))]
-          .map((line) => `  ${line}\n`)
-          .join(""),
-      );
+    if (options.has("S")) await process.stderr.write(formatResponseHead(reply));
+
     const location = reply.header("location");
     if (reply.status < 300 || reply.status >= 400 || location === undefined) return { url, reply };
     url = new URL(location, url);
-    if (/^\w+:/.test(location)) authority = authorityOf(location);
+    const isAbsolute = /^\w+:/.test(location);
+    if (isAbsolute) authority = authorityOf(location);
   }
   throw new CommandError("too many redirections");
 }
@@ -123,11 +128,13 @@ async function download(
   if (reply.status >= 400)
     throw new CommandError(`server returned error: HTTP/${reply.version} ${reply.status} ${reply.reason}`);
   if (options.has("spider")) return logProgress("remote file exists\n");
+
   const folder = options.value("P");
   const fileName = finalUrl.pathname.endsWith("/") ? "index.html" : baseName(decodeURI(finalUrl.pathname));
   const path = options.value("O") ?? (folder === undefined ? fileName : `${folder}/${fileName}`);
   if (options.value("O") === undefined && process.files.kind(path))
     throw new CommandError(`can't open '${path}': File exists`);
+
   const output = openOutputFile(process, path);
   await logProgress(path === "-" ? "writing to stdout\n" : `saving to '${path}'\n`);
   let size = 0;
@@ -162,12 +169,13 @@ export const wget: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
   if (options.rest.length === 0) throw new UsageError("missing URL");
   const seconds = options.value("T");
-  for (const text of options.rest)
+  for (const url of options.rest) {
     try {
-      await download(process, options, text, seconds === undefined ? undefined : parseDuration(seconds));
+      await download(process, options, url, seconds === undefined ? undefined : parseDuration(seconds));
     } catch (error) {
-      const text = describeNetworkError(error);
-      throw text === undefined ? error : new CommandError(text);
+      const message = describeNetworkError(error);
+      throw message === undefined ? error : new CommandError(message);
     }
+  }
   return 0;
 };

@@ -36,10 +36,12 @@ const [PASTE_START, PASTE_END] = ["\x1b[200~", "\x1b[201~"];
 export const BRACKETED_PASTE = { on: "\x1b[?2004h", off: "\x1b[?2004l" } as const;
 const ASCII = { backspace: 8, tab: 9, lineFeed: 10, carriageReturn: 13, escape: 27, space: 32, delete: 127 };
 const MAX_PASTED = 1024 * 1024;
+const MAX_SEQUENCE_BYTES = 12;
 
 interface TerminalKey {
   /** The key's length in bytes. */
   readonly length: number;
+  /** Empty for an unknown escape sequence. */
   readonly name: string;
   /** The pasted text, for the key `paste`. */
   readonly text?: string;
@@ -53,7 +55,7 @@ function parsePaste(bytes: Uint8Array): TerminalKey | undefined {
 }
 
 function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | undefined {
-  const text = Buffer.from(bytes.subarray(1, 12)).toString("latin1");
+  const text = Buffer.from(bytes.subarray(1, MAX_SEQUENCE_BYTES)).toString("latin1");
   // A complete sequence after Escape is `[`, parameters and a final character, or `O` and a letter.
   const [sequence] = /^(?:\[[0-9;?>]*[A-Za-z~]|O[A-Z])/.exec(text) ?? [];
   if (sequence === "[200~") return parsePaste(bytes);
@@ -62,9 +64,12 @@ function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | 
       length: sequence.length + 1,
       name: Object.hasOwn(KEYS_BY_SEQUENCE, sequence) ? KEYS_BY_SEQUENCE[sequence] : "",
     };
-  if (!hasAlt && !/^(?:\[[0-9;?>]*|O)$/.test(text)) return { length: 1, name: "escape" };
-  // Wait for more bytes if this may be the start of a sequence.
-  if (text === "" || text === "[" || text === "O" || /^\[[0-9;?>]*$/.test(text)) return undefined;
+
+  const isIncompleteSequence = /^(?:\[[0-9;?>]*|O)$/.test(text);
+  if (isIncompleteSequence) return undefined;
+  if (!hasAlt) return { length: 1, name: "escape" };
+  // Wait for the key that follows Escape.
+  if (text === "") return undefined;
   const [char] = text;
   return {
     length: 2,
@@ -79,6 +84,12 @@ function controlKeyName(code: number): string {
   return code === ASCII.tab ? "tab" : `^${String.fromCharCode(code + 64)}`;
 }
 
+function utf8CharLength(firstByte: number): number {
+  if (firstByte < 0x80) return 1;
+  if (firstByte < 0xe0) return 2;
+  return firstByte < 0xf0 ? 3 : 4;
+}
+
 /**
  * Parses the first key, or returns undefined if the bytes are incomplete. With `hasAlt`, Escape followed by a key means
  * Alt plus that key.
@@ -87,7 +98,6 @@ export function parseKey(bytes: Uint8Array, hasAlt = true): TerminalKey | undefi
   const [first] = bytes;
   if (first === ASCII.escape) return parseEscapeSequence(bytes, hasAlt);
   if (first < ASCII.space || first === ASCII.delete) return { length: 1, name: controlKeyName(first) };
-  // The first byte of a UTF-8 character gives its length.
-  const length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
+  const length = utf8CharLength(first);
   return bytes.length < length ? undefined : { length, name: decode(bytes.subarray(0, length)) };
 }

@@ -184,7 +184,9 @@ export class LineEditor {
 
   private renderChars(chars: readonly string[], from: CursorPosition): string {
     const text = chars.join("");
-    if (/^[ -~]*$/.test(text)) return text;
+    const isPrintableAscii = /^[ -~]*$/.test(text);
+    if (isPrintableAscii) return text;
+
     let position = from;
     return chars
       .map((char) => {

@@ -2,16 +2,21 @@ import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { openOutputFile } from "../streams.js";
 import { requireInput } from "./bytes.js";
+import { InputCountdown } from "./countdown.js";
 import { parseCount } from "./numbers.js";
 
-const NEWLINE = 10;
+const ALPHABET_SIZE = 26;
 const LETTER_A = "a".charCodeAt(0);
 
-/** Returns an output file's suffix: `aa`, `ab`, … `zz`. */
+/** Returns an output file's suffix: `aa`, `ab`, … `zz`. Throws UsageError after the last one. */
 function suffix(index: number, suffixLength: number): string {
+  if (index >= ALPHABET_SIZE ** suffixLength) throw new UsageError("suffixes exhausted");
   let text = "";
-  for (let left = index, i = 0; i < suffixLength; i++, left = Math.floor(left / 26))
-    text = String.fromCharCode(LETTER_A + (left % 26)) + text;
+  let rest = index;
+  while (text.length < suffixLength) {
+    text = String.fromCharCode(LETTER_A + (rest % ALPHABET_SIZE)) + text;
+    rest = Math.floor(rest / ALPHABET_SIZE);
+  }
   return text;
 }
 
@@ -22,28 +27,19 @@ export const split: Program = async (process) => {
   const inBytes = options.has("b");
   const size = parseCount((inBytes ? options.value("b") : options.value("l")) ?? "1000");
   if (size === 0) throw new UsageError("invalid number '0'");
+
   const input = requireInput(process, path);
   let fileCount = 0;
   let output: ReturnType<typeof openOutputFile> | undefined;
-  let remainingInFile = 0;
+  const roomInFile = new InputCountdown(0, inBytes);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     for (let from = 0; from < bytes.length; ) {
-      if (remainingInFile === 0) {
+      if (roomInFile.remaining === 0) {
         output?.close();
-        if (fileCount >= 26 ** suffixLength) throw new UsageError("suffixes exhausted");
         output = openOutputFile(process, prefix + suffix(fileCount++, suffixLength));
-        remainingInFile = size;
+        roomInFile.remaining = size;
       }
-      let to = from;
-      if (inBytes) {
-        to = Math.min(bytes.length, from + remainingInFile);
-        remainingInFile -= to - from;
-      } else
-        while (remainingInFile > 0 && to < bytes.length) {
-          const end = bytes.indexOf(NEWLINE, to);
-          if (end >= 0) remainingInFile--;
-          to = end < 0 ? bytes.length : end + 1;
-        }
+      const to = roomInFile.consume(bytes, from);
       await output?.write(bytes.subarray(from, to));
       from = to;
     }

@@ -3,10 +3,11 @@ import type { Handle } from "../../files/files.js";
 import type { Process, Program, ProgramInput } from "../../program.js";
 import { printError } from "../complain.js";
 import { Allocation } from "../memory.js";
-import { readOptions } from "../options.js";
+import { type CommandOptions, readOptions } from "../options.js";
 import { openInput, readingError } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
+import { InputCountdown } from "./countdown.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
 
 const NEWLINE = 10;
@@ -27,18 +28,9 @@ interface TailFile {
 }
 
 async function printFrom(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
-  let amountToSkip = Math.max(0, amount - 1);
+  const toSkip = new InputCountdown(Math.max(0, amount - 1), inBytes);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    let index = 0;
-    if (inBytes) {
-      index = Math.min(amountToSkip, bytes.length);
-      amountToSkip -= index;
-    } else
-      for (; amountToSkip > 0 && index < bytes.length; amountToSkip--) {
-        const end = bytes.indexOf(NEWLINE, index);
-        index = end < 0 ? bytes.length : end + 1;
-        if (end < 0) break;
-      }
+    const index = toSkip.consume(bytes);
     if (index < bytes.length) await process.stdout.write(bytes.subarray(index));
   }
 }
@@ -62,6 +54,7 @@ async function printLast(input: ProgramInput, process: Process, { amount, inByte
     }
   }
   memory.free();
+
   const rest = Buffer.concat(chunks.map((chunk) => chunk.bytes));
   if (inBytes) return process.stdout.write(rest.subarray(Math.max(0, rest.length - amount)));
   let index = rest.length;
@@ -111,36 +104,100 @@ async function reopenIfReplaced(process: Process, file: TailFile): Promise<void>
   file.position = 0;
 }
 
-async function follow(
-  process: Process,
-  files: readonly TailFile[],
-  intervalMs: number,
-  followsByName: boolean,
-  formatTitle: (path: string) => string,
-): Promise<number> {
-  // None of the inputs can grow, so wait until the process is killed.
-  if (!followsByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
-  let lastPrintedFile = files.at(-1);
-  for (;;) {
-    await process.sleep(intervalMs);
-    let hasGrown = false;
-    for (const file of files) {
-      if (followsByName) await reopenIfReplaced(process, file);
-      if (!file.handle) continue;
-      // The file was truncated, so read it again from the start.
-      if (file.handle.stat().size < file.position) {
-        file.handle.seek(0);
-        file.position = 0;
-      }
-      const input = createFileInput(process, file);
-      for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-        if (lastPrintedFile !== file) await process.stdout.write(formatTitle(file.path));
-        lastPrintedFile = file;
-        hasGrown = true;
-        await process.stdout.write(bytes);
-      }
+function rewindIfTruncated(file: TailFile): void {
+  if (file.handle && file.handle.stat().size < file.position) {
+    file.handle.seek(0);
+    file.position = 0;
+  }
+}
+
+function readRange(options: CommandOptions): TailRange {
+  const inBytes = options.has("c");
+  const text = options.value(inBytes ? "c" : "n") ?? "10";
+  return {
+    amount: parseCount(text.replace(/^[+-]/, "")),
+    inBytes,
+    countsFromStart: text.startsWith("+"),
+  };
+}
+
+/** Prints the ends of files, and remembers the files so that it can follow them. */
+class TailPrinter {
+  readonly files: TailFile[] = [];
+  exitCode = 0;
+  /** Whether an operand other than a directory could not be read. */
+  hasUnreadableFile = false;
+  private lastPrintedFile: TailFile | undefined;
+  private readonly followsByName: boolean;
+  private readonly hasTitles: boolean;
+
+  constructor(
+    private readonly process: Process,
+    options: CommandOptions,
+  ) {
+    this.followsByName = options.has("F");
+    this.hasTitles = options.has("v") || (options.rest.length > 1 && !options.has("q"));
+  }
+
+  async printRange(path: string, range: TailRange): Promise<void> {
+    const { process, files, followsByName } = this;
+    try {
+      const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };
+      const input = file.handle ? createFileInput(process, file) : openInput(process, path);
+      const title = this.formatTitle(path);
+      // The first title has no blank line before it.
+      await process.stdout.write(files.length === 0 ? title.slice(1) : title);
+      files.push(file);
+      if (range.countsFromStart) await printFrom(input, process, range);
+      else await printLast(input, process, range);
+    } catch (error) {
+      if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
+      await printError(process, readingError(process, path, error));
+      if (followsByName) files.push({ path, handle: undefined, position: 0 });
+      this.hasUnreadableFile ||= error.code !== "EISDIR";
+      this.exitCode = 1;
     }
-    if (!hasGrown) process.trace?.onFilePolled(files[0].path);
+  }
+
+  /** Polls the files and prints what is appended to them. Never returns. */
+  async follow(intervalMs: number): Promise<number> {
+    const { process, files, followsByName } = this;
+    // None of the inputs can grow, so wait until the process is killed.
+    if (!followsByName && files.every((file) => !file.handle)) return process.until(new Promise<number>(() => {}));
+
+    this.lastPrintedFile = files.at(-1);
+    for (;;) {
+      await process.sleep(intervalMs);
+      let hasGrown = false;
+      for (const file of files) {
+        const hasPrinted = await this.printNewData(file);
+        hasGrown ||= hasPrinted;
+      }
+      if (!hasGrown) process.trace?.onFilePolled(files[0].path);
+    }
+  }
+
+  /** Returns whether the file had new data. */
+  private async printNewData(file: TailFile): Promise<boolean> {
+    const { process, followsByName } = this;
+    if (followsByName) await reopenIfReplaced(process, file);
+    if (!file.handle) return false;
+    rewindIfTruncated(file);
+
+    let hasGrown = false;
+    const input = createFileInput(process, file);
+    for (let bytes = await input.read(); bytes; bytes = await input.read()) {
+      if (this.lastPrintedFile !== file) await process.stdout.write(this.formatTitle(file.path));
+      this.lastPrintedFile = file;
+      hasGrown = true;
+      await process.stdout.write(bytes);
+    }
+    return hasGrown;
+  }
+
+  private formatTitle(path: string): string {
+    if (!this.hasTitles) return "";
+    return `\n==> ${path === "-" ? "standard input" : path} <==\n`;
   }
 }
 
@@ -149,38 +206,17 @@ export const tail: Program = async (process) => {
     expandNumericOption(process.args),
     "n,lines: c,bytes: s,sleep-interval: f,follow F,retry q,quiet,silent v,verbose",
   );
-  const inBytes = options.has("c");
-  const text = options.value(inBytes ? "c" : "n") ?? "10";
-  const range: TailRange = {
-    amount: parseCount(text.replace(/^[+-]/, "")),
-    inBytes,
-    countsFromStart: text.startsWith("+"),
-  };
-  const followsByName = options.has("F");
+  const range = readRange(options);
   const paths = options.rest.length > 0 ? options.rest : ["-"];
-  const hasTitles = options.has("v") || (paths.length > 1 && !options.has("q"));
-  const formatTitle = (path: string): string =>
-    hasTitles ? `\n==> ${path === "-" ? "standard input" : path} <==\n` : "";
-  const files: TailFile[] = [];
   const withGnu = isGnu(process.files);
-  let code = 0;
-  let hasUnreadableFile = false;
-  for (const path of paths)
-    try {
-      const file: TailFile = { path, handle: openRegularFile(process, path), position: 0 };
-      const input = file.handle ? createFileInput(process, file) : openInput(process, path);
-      // The first title has no blank line before it.
-      await process.stdout.write(files.length === 0 ? formatTitle(path).slice(1) : formatTitle(path));
-      files.push(file);
-      await (range.countsFromStart ? printFrom : printLast)(input, process, range);
-    } catch (error) {
-      if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
-      await printError(process, readingError(process, path, error));
-      if (followsByName) files.push({ path, handle: undefined, position: 0 });
-      hasUnreadableFile ||= error.code !== "EISDIR";
-      code = 1;
-    }
-  if (files.length === 0 && hasUnreadableFile && !withGnu) await printError(process, "no files");
-  if (files.length === 0 || !(options.has("f") || followsByName)) return code;
-  return follow(process, files, Number(options.value("s") ?? 1) * 1000, followsByName, formatTitle);
+
+  const printer = new TailPrinter(process, options);
+  for (const path of paths) await printer.printRange(path, range);
+  if (printer.files.length === 0) {
+    if (printer.hasUnreadableFile && !withGnu) await printError(process, "no files");
+    return printer.exitCode;
+  }
+
+  if (!options.has("f") && !options.has("F")) return printer.exitCode;
+  return printer.follow(Number(options.value("s") ?? 1) * 1000);
 };

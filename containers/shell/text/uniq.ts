@@ -1,8 +1,25 @@
 import type { Program } from "../../program.js";
-import { readOptions } from "../options.js";
+import { type CommandOptions, readOptions } from "../options.js";
 import { openOutputFile } from "../streams.js";
 import { BufferedOutput, lineBatches, requireInput } from "./bytes.js";
 import { parseCount } from "./numbers.js";
+
+/** Creates a function that returns the part of a line that is compared. */
+function createKeyExtractor(options: CommandOptions): (line: string) => string {
+  const fieldsToSkip = parseCount(options.value("f") ?? "0");
+  const charsToSkip = parseCount(options.value("s") ?? "0");
+  const width = options.has("w") ? parseCount(options.value("w") as string) : undefined;
+  const comparesWholeLines = fieldsToSkip === 0 && charsToSkip === 0 && width === undefined && !options.has("i");
+  if (comparesWholeLines) return (line) => line;
+
+  return (line) => {
+    let from = 0;
+    // A field is any blanks, followed by other characters.
+    for (let i = 0; i < fieldsToSkip; i++) from += /^[ \t]*[^ \t]*/.exec(line.slice(from))?.[0].length ?? 0;
+    const key = line.slice(from + charsToSkip, width === undefined ? undefined : from + charsToSkip + width);
+    return options.has("i") ? key.toLowerCase() : key;
+  };
+}
 
 export const uniq: Program = async (process) => {
   const options = readOptions(
@@ -11,18 +28,11 @@ export const uniq: Program = async (process) => {
   );
   const [source = "-", target = "-"] = options.rest;
   const terminator = options.has("z") ? "\0" : "\n";
-  const fieldsToSkip = parseCount(options.value("f") ?? "0");
-  const charsToSkip = parseCount(options.value("s") ?? "0");
-  const width = options.has("w") ? parseCount(options.value("w") as string) : undefined;
-  /** The part of a line that is compared. */
-  const keyOf = (line: string): string => {
-    let from = 0;
-    for (let i = 0; i < fieldsToSkip; i++) from += /^[ \t]*[^ \t]*/.exec(line.slice(from))?.[0].length ?? 0;
-    const key = line.slice(from + charsToSkip, width === undefined ? undefined : from + charsToSkip + width);
-    return options.has("i") ? key.toLowerCase() : key;
-  };
+  const keyOf = createKeyExtractor(options);
   const file = openOutputFile(process, target);
   const output = new BufferedOutput(file);
+
+  // A run is a series of adjacent lines with the same key.
   let firstLineOfRun = "";
   let key: string | undefined;
   let repeatCount = 0;
@@ -30,12 +40,13 @@ export const uniq: Program = async (process) => {
     // `-u` hides repeated lines, and `-d` hides unique ones.
     const isHidden = repeatCount > 1 ? options.has("u") : options.has("d");
     if (repeatCount === 0 || isHidden) return undefined;
-    return output.add(`${options.has("c") ? `${String(repeatCount).padStart(7)} ` : ""}${firstLineOfRun}${terminator}`);
+    const countPrefix = options.has("c") ? `${String(repeatCount).padStart(7)} ` : "";
+    return output.add(countPrefix + firstLineOfRun + terminator);
   };
-  const comparesWholeLines = fieldsToSkip === 0 && charsToSkip === 0 && width === undefined && !options.has("i");
-  for await (const group of lineBatches(process, requireInput(process, source), terminator))
+
+  for await (const group of lineBatches(process, requireInput(process, source), terminator)) {
     for (const line of group.lines) {
-      const lineKey = comparesWholeLines ? line : keyOf(line);
+      const lineKey = keyOf(line);
       if (lineKey !== key) {
         const pendingWrite = printRun();
         if (pendingWrite) await pendingWrite;
@@ -45,6 +56,8 @@ export const uniq: Program = async (process) => {
       }
       repeatCount++;
     }
+  }
+
   await printRun();
   await output.flush();
   file.close();

@@ -18,32 +18,57 @@ const SPACE = 32;
 
 const zeroCounts = (): WordCounts => ({ l: 0, w: 0, m: 0, c: 0, L: 0 });
 
-async function measure(input: ProgramInput, needsByteScan: boolean): Promise<WordCounts> {
-  const counts = zeroCounts();
-  let isInWord = false;
-  let width = 0;
-  for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-    counts.c += bytes.length;
-    if (!needsByteScan) {
-      counts.l += countLines(bytes);
-      continue;
-    }
+/** UTF-8 continuation bytes start with the bits 10. */
+const startsCharacter = (byte: number): boolean => (byte & 0xc0) !== 0x80;
+const isSpace = (byte: number): boolean => byte === SPACE || (byte >= TAB && byte <= CARRIAGE_RETURN);
+
+function lineWidthAfter(byte: number, width: number): number {
+  if (byte === NEWLINE || byte === CARRIAGE_RETURN || byte === FORM_FEED) return 0;
+  if (byte === TAB) return width + 8 - (width % 8);
+  return startsCharacter(byte) && byte >= SPACE ? width + 1 : width;
+}
+
+/** Updates the counts that need a look at every byte. */
+class WcByteScanner {
+  private isInWord = false;
+  private lineWidth = 0;
+
+  constructor(private readonly counts: WordCounts) {}
+
+  scan(bytes: Uint8Array): void {
+    const { counts } = this;
     for (const byte of bytes) {
-      // UTF-8 continuation bytes start with the bits 10
-      const startsCharacter = (byte & 0xc0) !== 0x80;
-      if (startsCharacter) counts.m++;
-      const isSpace = byte === SPACE || (byte >= TAB && byte <= CARRIAGE_RETURN);
-      // Other bytes below SPACE neither start nor end a word.
-      if (!isSpace && byte > SPACE && !isInWord) counts.w++;
-      isInWord = !isSpace && (isInWord || byte > SPACE);
+      if (startsCharacter(byte)) counts.m++;
       if (byte === NEWLINE) counts.l++;
-      if (byte === NEWLINE || byte === CARRIAGE_RETURN || byte === FORM_FEED) width = 0;
-      else if (byte === TAB) width += 8 - (width % 8);
-      else if (startsCharacter && byte >= SPACE) width++;
-      if (width > counts.L) counts.L = width;
+
+      // Control characters other than whitespace neither start nor end a word.
+      if (isSpace(byte)) {
+        this.isInWord = false;
+      } else if (byte > SPACE && !this.isInWord) {
+        this.isInWord = true;
+        counts.w++;
+      }
+
+      this.lineWidth = lineWidthAfter(byte, this.lineWidth);
+      if (this.lineWidth > counts.L) counts.L = this.lineWidth;
     }
   }
+}
+
+async function measure(input: ProgramInput, needsByteScan: boolean): Promise<WordCounts> {
+  const counts = zeroCounts();
+  const scanner = new WcByteScanner(counts);
+  for (let bytes = await input.read(); bytes; bytes = await input.read()) {
+    counts.c += bytes.length;
+    if (needsByteScan) scanner.scan(bytes);
+    else counts.l += countLines(bytes);
+  }
   return counts;
+}
+
+function addToTotal(total: WordCounts, counts: WordCounts): void {
+  for (const column of COLUMNS)
+    total[column] = column === "L" ? Math.max(total.L, counts.L) : total[column] + counts[column];
 }
 
 /**
@@ -56,11 +81,8 @@ function widthOf({ files }: Process, paths: readonly string[], columns: number):
   const existingPaths = paths.filter((path) => path === "-" || files.kind(path));
   const isFirstFileMissing = paths.length > 0 && existingPaths[0] !== paths[0];
   if (isFirstFileMissing) return 1;
-  if (
-    paths.length === 0 ||
-    existingPaths.some((path) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice)
-  )
-    return 7;
+  const isSpecial = (path: string) => path === "-" || files.kind(path) !== "file" || files.stat(path).isDevice;
+  if (paths.length === 0 || existingPaths.some(isSpecial)) return 7;
   return String(existingPaths.reduce((sum, path) => sum + files.stat(path).size, 0)).length;
 }
 
@@ -75,6 +97,7 @@ export const wc: Program = async (process) => {
     const numbers = columns.map((column) => String(counts[column]).padStart(width));
     return process.stdout.write(`${numbers.join(" ")}${name && ` ${name}`}\n`);
   };
+
   let code = 0;
   for (const path of options.rest.length > 0 ? options.rest : ["-"]) {
     let counts = zeroCounts();
@@ -84,10 +107,10 @@ export const wc: Program = async (process) => {
       if (!(error instanceof SystemError)) throw error;
       await printError(process, `${path}: ${error.message}`);
       code = 1;
+      // A directory still gets a line, with counts of zero.
       if (error.code !== "EISDIR") continue;
     }
-    for (const column of COLUMNS)
-      total[column] = column === "L" ? Math.max(total.L, counts.L) : total[column] + counts[column];
+    addToTotal(total, counts);
     await print(counts, options.rest.length > 0 ? path : "");
   }
   if (options.rest.length > 1) await print(total, "total");

@@ -64,14 +64,18 @@ class MongoshParser {
 
   parseStatements(): readonly ScriptStatement[] {
     const statements: ScriptStatement[] = [];
-    while (this.token.kind !== "end") if (!this.accept(";")) statements.push(this.parseStatement());
+    while (this.token.kind !== "end") {
+      if (!this.accept(";")) statements.push(this.parseStatement());
+    }
     return statements;
   }
 
   private parseBlock(): ScriptStatement {
     const body: ScriptStatement[] = [];
     this.expect("{");
-    while (!this.accept("}")) if (!this.accept(";")) body.push(this.parseStatement());
+    while (!this.accept("}")) {
+      if (!this.accept(";")) body.push(this.parseStatement());
+    }
     return { kind: "block", body };
   }
 
@@ -85,25 +89,29 @@ class MongoshParser {
     }
     if (this.accept("while")) return { kind: "while", test: this.parseParenthesized(), body: this.parseStatement() };
     if (this.accept("for")) return this.parseFor();
-    if (this.accept("try")) {
-      const body = this.parseBlock();
-      if (this.accept("finally")) return { kind: "finally", body, cleanup: this.parseBlock() };
-      this.expect("catch");
-      const name = this.accept("(") ? this.expectName() : undefined;
-      if (name !== undefined) this.expect(")");
-      return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.parseBlock() };
-    }
+    if (this.accept("try")) return this.parseTry();
+
     const statement = this.parseSimpleStatement();
     // A statement ends at a semicolon, a closing brace or a line break.
     if (!this.accept(";") && !this.isAt("}") && !this.token.startsLine) this.fail();
     return statement;
   }
 
+  /** Parses what follows `try`: a block, and then either `finally` or `catch`. */
+  private parseTry(): ScriptStatement {
+    const body = this.parseBlock();
+    if (this.accept("finally")) return { kind: "finally", body, cleanup: this.parseBlock() };
+    this.expect("catch");
+    const name = this.accept("(") ? this.expectName() : undefined;
+    if (name !== undefined) this.expect(")");
+    return { kind: "try", body, ...(name === undefined ? {} : { name }), otherwise: this.parseBlock() };
+  }
+
   /** Parses `for (const item of items)` or a C-style for loop. */
   private parseFor(): ScriptStatement {
     this.expect("(");
-    const [, name, word] = this.tokens.slice(this.position, this.position + 3);
-    if (word?.kind === "name" && word.text === "of") {
+    const [_declarationKeyword, name, afterName] = this.tokens.slice(this.position, this.position + 3);
+    if (afterName?.kind === "name" && afterName.text === "of") {
       this.position += 3;
       const list = this.parseExpression();
       this.expect(")");
@@ -150,13 +158,15 @@ class MongoshParser {
     if (++this.depth > MAX_DEPTH) throw new ScriptSyntaxError("the script is too deep");
     const left = this.tryParseArrow() ?? this.parseConditional();
     this.depth--;
+
     const isAssignable = left.kind === "name" || left.kind === "member";
-    if (isAssignable && this.accept("=")) return { kind: "assign", target: left, value: this.parseExpression() };
+    if (!isAssignable) return left;
+    if (this.accept("=")) return { kind: "assign", target: left, value: this.parseExpression() };
     // `x += y` and `x -= y` become plain assignments.
     for (const sign of ["+", "-"]) {
-      if (isAssignable && this.accept(`${sign}=`))
+      if (this.accept(`${sign}=`))
         return { kind: "assign", target: left, value: { kind: "binary", sign, left, right: this.parseExpression() } };
-      if (isAssignable && this.accept(sign + sign)) return { kind: "postfix", sign, target: left };
+      if (this.accept(sign + sign)) return { kind: "postfix", sign, target: left };
     }
     return left;
   }
@@ -222,6 +232,7 @@ class MongoshParser {
     // `new` is ignored, so a constructor is called like a function.
     this.accept("new");
     let node = this.parsePrimary();
+    // Apply the member accesses and calls that follow.
     for (;;) {
       const isOptional = this.isAt("?.");
       if (this.accept(".") || this.accept("?."))

@@ -24,13 +24,25 @@ interface ReturnedValue {
  */
 type Scope = Map<string, { value: ScriptValue }>;
 
-/** The maximum length of an array or string, and the maximum call depth. */
-const [MAX_LENGTH, MAX_DEPTH] = [1_000_000, 500];
+type StatementOfKind<Kind extends ScriptStatement["kind"]> = ScriptStatement & { readonly kind: Kind };
+
+/** Receives the value of each expression statement. */
+type ScriptValueListener = (value: ScriptValue) => void;
+
+/** The maximum length of an array or string. */
+const MAX_LENGTH = 1_000_000;
+const MAX_CALL_DEPTH = 500;
 
 function checkLength(value: ScriptValue): ScriptValue {
   if ((typeof value === "string" || Array.isArray(value)) && value.length > MAX_LENGTH)
     throw new ScriptError("RangeError", "Invalid length");
   return value;
+}
+
+/** Wraps the value of a `throw` statement. */
+function toThrownError(value: ScriptValue): ScriptError {
+  const message = isDocument(value) && "message" in value ? value.message : value;
+  return new ScriptError("Uncaught", valueToString(message), isDocument(value) ? value : {});
 }
 
 export class ScriptRunner {
@@ -51,7 +63,10 @@ export class ScriptRunner {
     const onValue = (value: ScriptValue): void => {
       last = value;
     };
-    for (const statement of statements) if (await this.execute(statement, this.globals, onValue)) break;
+    for (const statement of statements) {
+      const returned = await this.execute(statement, this.globals, onValue);
+      if (returned) break;
+    }
     return last;
   }
 
@@ -59,7 +74,7 @@ export class ScriptRunner {
   private async execute(
     statement: ScriptStatement,
     scope: Scope,
-    onValue: (value: ScriptValue) => void = () => {},
+    onValue: ScriptValueListener = () => {},
   ): Promise<ReturnedValue | undefined> {
     await this.turn();
     switch (statement.kind) {
@@ -74,21 +89,9 @@ export class ScriptRunner {
         return next && this.execute(next, scope, onValue);
       }
       case "while":
-        while (isTruthy(await this.evaluate(statement.test, scope))) {
-          const returned = await this.execute(statement.body, scope, onValue);
-          if (returned) return returned;
-          if (statement.step) await this.evaluate(statement.step, scope);
-        }
-        return undefined;
-      case "each": {
-        const list = await this.evaluate(statement.list, scope);
-        if (!Array.isArray(list)) throw new ScriptError("TypeError", "the value after 'of' is not iterable");
-        for (const value of list as readonly ScriptValue[]) {
-          const returned = await this.execute(statement.body, new Map(scope).set(statement.name, { value }), onValue);
-          if (returned) return returned;
-        }
-        return undefined;
-      }
+        return this.executeWhile(statement, scope, onValue);
+      case "each":
+        return this.executeForOf(statement, scope, onValue);
       case "block":
         for (const inner of statement.body) {
           const returned = await this.execute(inner, scope, onValue);
@@ -97,35 +100,78 @@ export class ScriptRunner {
         return undefined;
       case "return":
         return { value: await this.evaluate(statement.value, scope) };
-      case "throw": {
-        const value = await this.evaluate(statement.value, scope);
-        throw new ScriptError(
-          "Uncaught",
-          valueToString(isDocument(value) && "message" in value ? value.message : value),
-          isDocument(value) ? value : {},
-        );
-      }
-      case "finally": {
-        const outcome = await this.execute(statement.body, scope, onValue).catch((error: unknown) => {
-          // Other errors, such as the one from `quit()`, end the process without any cleanup.
-          if (!(error instanceof ScriptError)) throw error;
-          return error;
-        });
-        // A `return` in the `finally` block replaces the body's result or error.
-        const result = (await this.execute(statement.cleanup, scope, onValue)) ?? outcome;
-        if (result instanceof ScriptError) throw result;
-        return result;
-      }
+      case "throw":
+        throw toThrownError(await this.evaluate(statement.value, scope));
+      case "finally":
+        return this.executeTryFinally(statement, scope, onValue);
       case "try":
-        try {
-          return await this.execute(statement.body, scope, onValue);
-        } catch (error) {
-          if (!(error instanceof ScriptError)) throw error;
-          if (statement.name !== undefined)
-            scope.set(statement.name, { value: { message: error.message, ...error.properties } });
-          return this.execute(statement.otherwise, scope, onValue);
-        }
+        return this.executeTryCatch(statement, scope, onValue);
     }
+  }
+
+  private async executeWhile(
+    statement: StatementOfKind<"while">,
+    scope: Scope,
+    onValue: ScriptValueListener,
+  ): Promise<ReturnedValue | undefined> {
+    while (isTruthy(await this.evaluate(statement.test, scope))) {
+      const returned = await this.execute(statement.body, scope, onValue);
+      if (returned) return returned;
+      if (statement.step) await this.evaluate(statement.step, scope);
+    }
+    return undefined;
+  }
+
+  private async executeForOf(
+    statement: StatementOfKind<"each">,
+    scope: Scope,
+    onValue: ScriptValueListener,
+  ): Promise<ReturnedValue | undefined> {
+    const list = await this.evaluate(statement.list, scope);
+    if (!Array.isArray(list)) throw new ScriptError("TypeError", "the value after 'of' is not iterable");
+    for (const value of list as readonly ScriptValue[]) {
+      const returned = await this.execute(statement.body, new Map(scope).set(statement.name, { value }), onValue);
+      if (returned) return returned;
+    }
+    return undefined;
+  }
+
+  private async executeTryFinally(
+    statement: StatementOfKind<"finally">,
+    scope: Scope,
+    onValue: ScriptValueListener,
+  ): Promise<ReturnedValue | undefined> {
+    const outcome = await this.execute(statement.body, scope, onValue).catch((error: unknown) => {
+      // Other errors, such as the one from `quit()`, end the process without any cleanup.
+      if (!(error instanceof ScriptError)) throw error;
+      return error;
+    });
+    // A `return` in the `finally` block replaces the body's result or error.
+    const result = (await this.execute(statement.cleanup, scope, onValue)) ?? outcome;
+    if (result instanceof ScriptError) throw result;
+    return result;
+  }
+
+  private async executeTryCatch(
+    statement: StatementOfKind<"try">,
+    scope: Scope,
+    onValue: ScriptValueListener,
+  ): Promise<ReturnedValue | undefined> {
+    try {
+      return await this.execute(statement.body, scope, onValue);
+    } catch (error) {
+      if (!(error instanceof ScriptError)) throw error;
+      if (statement.name !== undefined)
+        scope.set(statement.name, { value: { message: error.message, ...error.properties } });
+      return this.execute(statement.otherwise, scope, onValue);
+    }
+  }
+
+  private readVariable(name: string, scope: Scope): ScriptValue {
+    const variable = scope.get(name) ?? this.globals.get(name);
+    if (variable) return variable.value;
+    const message = REAL_GLOBALS.test(name) ? notSimulatedMessage(name) : `${name} is not defined`;
+    throw new ScriptError("ReferenceError", message);
   }
 
   private evaluateAll = async (nodes: readonly ScriptNode[], scope: Scope): Promise<ScriptValue[]> => {
@@ -138,15 +184,8 @@ export class ScriptRunner {
     switch (node.kind) {
       case "value":
         return node.value;
-      case "name": {
-        const found = scope.get(node.name) ?? this.globals.get(node.name);
-        if (!found)
-          throw new ScriptError(
-            "ReferenceError",
-            REAL_GLOBALS.test(node.name) ? notSimulatedMessage(node.name) : `${node.name} is not defined`,
-          );
-        return found.value;
-      }
+      case "name":
+        return this.readVariable(node.name, scope);
       case "list":
         return this.evaluateAll(node.items, scope);
       case "object": {
@@ -171,10 +210,10 @@ export class ScriptRunner {
         return !isTruthy(await this.evaluate(node.of, scope));
       case "minus":
         return -numberOf(await this.evaluate(node.of, scope));
-      case "typeof":
-        return node.of.kind === "name" && !scope.has(node.of.name) && !this.globals.has(node.of.name)
-          ? "undefined"
-          : typeof (await this.evaluate(node.of, scope));
+      case "typeof": {
+        const isUndeclared = node.of.kind === "name" && !scope.has(node.of.name) && !this.globals.has(node.of.name);
+        return isUndeclared ? "undefined" : typeof (await this.evaluate(node.of, scope));
+      }
       case "binary":
         return this.evaluateBinary(node, scope);
       case "choice":
@@ -189,7 +228,7 @@ export class ScriptRunner {
       case "function":
         return async (...args) => {
           const inner: Scope = new Map([...scope, ...node.names.map((name, i) => [name, { value: args[i] }] as const)]);
-          if (this.callDepth >= MAX_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
+          if (this.callDepth >= MAX_CALL_DEPTH) throw new ScriptError("RangeError", "Maximum call stack size exceeded");
           this.callDepth++;
           const returned = await this.execute(node.body, inner).finally(() => this.callDepth--);
           return returned?.value;

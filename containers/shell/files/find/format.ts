@@ -28,19 +28,21 @@ const kibibytesUsed = ({ kind, size }: Stat): number => (kind === "link" ? 0 : r
 const formatSeconds = (ms: number): string =>
   `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
 
-/** Compiles a `-printf` format into a function that formats one file. Source: GNU findutils, find/print.c. */
-export function compilePrintf(process: Process, format: string): (file: FindEntry) => string {
-  const { files } = process;
-  const zone = parseTimeZone(process.env.get("TZ"));
+/**
+ * Matches a backslash escape, or `%`, an optional `-` and width, and a directive. The directive is a time with a format
+ * letter (`%TY`), a time in the default format (`%t`), or any other letter.
+ */
+const ESCAPE_OR_DIRECTIVE = /\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs;
+
+/** Decodes what follows a backslash: three octal digits or one character. Returns undefined for an unknown escape. */
+const decodeEscape = (escaped: string): string | undefined =>
+  escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : ESCAPES[escaped];
+
+/** Returns the directives other than times, by their letter. */
+function createDirectives({ files }: Process): Readonly<Record<string, (file: FindEntry) => string | number>> {
   const users = readUsers(files);
   const groups = readGroups(files);
-  const formatTime = (ms: number, letter: string): string => {
-    if (letter === "") return strftime("%a %b %e %H:%M:%S.0000000000 %Y", ms, zone);
-    if (letter === "@") return formatSeconds(ms);
-    if (letter === "+") return `${strftime("%Y-%m-%d+%H:%M:%S", ms, zone)}.0000000000`;
-    return letter === "S" ? `${strftime("%S", ms, zone)}.0000000000` : strftime(`%${letter}`, ms, zone);
-  };
-  const directives: Readonly<Record<string, (file: FindEntry) => string | number>> = {
+  return {
     "%": () => "%",
     b: ({ stat }) => kibibytesUsed(stat) * 2,
     d: ({ depth }) => depth,
@@ -65,21 +67,27 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     Y: ({ path, stat }) =>
       stat.kind === "link" ? TYPE_LETTERS[files.kind(path) ?? "link"].replace("l", "N") : TYPE_LETTERS[stat.kind],
   };
+}
+
+/** Compiles a `-printf` format into a function that formats one file. Source: GNU findutils, find/print.c. */
+export function compilePrintf(process: Process, format: string): (file: FindEntry) => string {
+  const zone = parseTimeZone(process.env.get("TZ"));
+  const directives = createDirectives(process);
+  const formatTime = (ms: number, letter: string | undefined): string => {
+    if (letter === undefined) return strftime("%a %b %e %H:%M:%S.0000000000 %Y", ms, zone);
+    if (letter === "@") return formatSeconds(ms);
+    if (letter === "+") return `${strftime("%Y-%m-%d+%H:%M:%S", ms, zone)}.0000000000`;
+    return letter === "S" ? `${strftime("%S", ms, zone)}.0000000000` : strftime(`%${letter}`, ms, zone);
+  };
+
   return (file) =>
-    format.replace(/\\([0-7]{3}|.)|%(-?)(\d*)(?:[ACT](.)|([act])|(.))/gs, (match: string, ...captures: string[]) => {
-      // The match is a backslash escape, or `%`, an optional `-` and width, and a directive. The directive is a time
-      // with a format letter (`%TY`), a time in the default format (`%t`), or any other letter.
-      const [escaped, leftAlign, width, letter, defaultTimeDirective, name] = captures;
-      if (escaped !== undefined)
-        return escaped.length === 3 ? String.fromCharCode(Number.parseInt(escaped, 8)) : (ESCAPES[escaped] ?? match);
-      const text =
-        name === undefined
-          ? formatTime(file.stat.modified, defaultTimeDirective === undefined ? letter : "")
-          : directives[name]?.(file);
+    format.replace(ESCAPE_OR_DIRECTIVE, (match: string, ...captures: (string | undefined)[]) => {
+      const [escaped, leftAlign, width, timeLetter, _defaultTimeDirective, name] = captures;
+      if (escaped !== undefined) return decodeEscape(escaped) ?? match;
+      const text = name === undefined ? formatTime(file.stat.modified, timeLetter) : directives[name]?.(file);
       if (text === undefined) return match;
-      return leftAlign
-        ? String(text).padEnd(checkedWidth(Number(width)))
-        : String(text).padStart(checkedWidth(Number(width)));
+      const minWidth = checkedWidth(Number(width));
+      return leftAlign ? String(text).padEnd(minWidth) : String(text).padStart(minWidth);
     });
 }
 

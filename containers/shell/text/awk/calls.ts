@@ -13,18 +13,23 @@ import { type AwkValue, InputText, requireArray, requireScalar } from "./values.
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
 /** `$0`, the default operand. */
 const RECORD: AwkTarget = { kind: "field", operand: { kind: "constant", value: 0 } };
+
 /**
  * Parses the replacement string of `sub` or `gsub`. `&` stands for the matched text, and `\&` for a literal ampersand.
  */
 function parseReplacement(text: string): ReplacementPart[] {
-  const parts: ReplacementPart[] = [];
-  for (const piece of text.match(/\\[\\&]|&|[^\\&]+|\\/g) ?? [])
-    parts.push(piece === "&" ? { group: 0 } : /^\\./.test(piece) ? piece[1] : piece);
-  return parts;
+  const pieces = text.match(/\\[\\&]|&|[^\\&]+|\\/g) ?? [];
+  return pieces.map((piece): ReplacementPart => {
+    if (piece === "&") return { group: 0 };
+    const isEscape = /^\\./.test(piece);
+    return isEscape ? piece[1] : piece;
+  });
 }
 
 interface SpecialCall {
+  /** The minimum number of arguments. */
   readonly min: number;
+  /** The maximum number of arguments. */
   readonly max: number;
   compile(compiler: ExpressionCompiler, args: readonly AwkExpression[]): void;
 }
@@ -32,8 +37,8 @@ const SPECIAL_CALLS: Readonly<Record<string, SpecialCall>> = {
   length: { min: 0, max: 1, compile: compileLength },
   split: { min: 2, max: 3, compile: compileSplit },
   match: { min: 2, max: 2, compile: compileMatch },
-  sub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, false) },
-  gsub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, true) },
+  sub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: false }) },
+  gsub: { min: 2, max: 3, compile: (compiler, args) => compileSubstitute(compiler, args, { isGlobal: true }) },
 };
 
 export function compileCall(compiler: ExpressionCompiler, { name, args, line }: AwkCall): void {
@@ -46,6 +51,7 @@ export function compileCall(compiler: ExpressionCompiler, { name, args, line }: 
     special.compile(compiler, args);
     return;
   }
+
   const { run } = BUILTINS[name];
   compiler.compileExpressions(args);
   const count = args.length;
@@ -102,7 +108,7 @@ function compileMatch(compiler: ExpressionCompiler, [text, pattern]: readonly Aw
 function compileSubstitute(
   compiler: ExpressionCompiler,
   [pattern, text, target = RECORD]: readonly AwkExpression[],
-  isGlobal: boolean,
+  { isGlobal }: { readonly isGlobal: boolean },
 ): void {
   const isAssignable = target.kind === "name" || target.kind === "element" || target.kind === "field";
   // If the target is not assignable, the substitution only returns its count.

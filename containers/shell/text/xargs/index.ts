@@ -11,6 +11,7 @@ import { splitAtDelimiter, splitWords, type XargsWord } from "./split.js";
 
 /** The longest command line, as in busybox. */
 const MAX_COMMAND_LENGTH = 32 * 1024;
+const EXIT_CODES = { commandFailed: 123, commandAborted: 124, commandKilled: 125, cannotRun: 126, notFound: 127 };
 
 /** Thrown to make xargs print a message and exit with `code`. */
 class Stop extends Error {
@@ -36,14 +37,17 @@ class Xargs {
     if (options.has("t") || options.has("p"))
       await process.stderr.write(`${args.join(" ")}${options.has("p") ? " ?..." : "\n"}`);
     if (options.has("p") && !(await this.confirm())) return;
+
     const descriptors = new Map(process.descriptors).set(0, DEV_NULL);
     let exited: Promise<number>;
     try {
       exited = process.run({ args, descriptors }).exited;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      throw new Stop(error.code === "ENOENT" ? 127 : 126, `${args[0]}: ${error.message}`);
+      const code = error.code === "ENOENT" ? EXIT_CODES.notFound : EXIT_CODES.cannotRun;
+      throw new Stop(code, `${args[0]}: ${error.message}`);
     }
+
     const completion = process.until(exited).then((code) => this.checkExitCode(args[0], code));
     // Avoid an unhandled rejection. `waitForSlot` rethrows the error later.
     completion.catch(() => {});
@@ -65,9 +69,9 @@ class Xargs {
   }
 
   private checkExitCode(name: string, code: number): void {
-    if (code === 255) throw new Stop(124, `${name}: exited with status 255; aborting`);
-    if (code > 128) throw new Stop(125, `${name}: killed by signal ${code - 128}`);
-    if (code !== 0) this.code = 123;
+    if (code === 255) throw new Stop(EXIT_CODES.commandAborted, `${name}: exited with status 255; aborting`);
+    if (code > 128) throw new Stop(EXIT_CODES.commandKilled, `${name}: killed by signal ${code - 128}`);
+    if (code !== 0) this.code = EXIT_CODES.commandFailed;
   }
 
   /** `-p`: asks the user at the terminal. */
@@ -78,27 +82,36 @@ class Xargs {
   }
 }
 
+/** `-I`: runs the command once for each item, which replaces the placeholder. */
+async function runForEachItem(
+  runner: Xargs,
+  words: AsyncIterable<XargsWord>,
+  command: readonly string[],
+  placeholder: string,
+): Promise<void> {
+  for await (const { text } of words) {
+    const item = fromBinaryString(text).trimStart();
+    if (item !== "") await runner.run(command.map((word) => word.replaceAll(placeholder, () => item)));
+  }
+}
+
+function readLimit(options: CommandOptions, letter: string): number {
+  const text = options.value(letter);
+  return text === undefined ? Number.POSITIVE_INFINITY : parseCount(text);
+}
+
+/** Runs the command repeatedly, each time with as many words as the limits allow. */
 async function runBatches(
   runner: Xargs,
   words: AsyncIterable<XargsWord>,
   command: readonly string[],
   options: CommandOptions,
 ): Promise<void> {
-  const placeholder = options.value("I");
-  if (placeholder !== undefined) {
-    for await (const { text } of words) {
-      const item = fromBinaryString(text).trimStart();
-      if (item !== "") await runner.run(command.map((word) => word.replaceAll(placeholder, () => item)));
-    }
-    return;
-  }
-  const maxWords = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
-  const maxLines = options.has("L") ? parseCount(options.value("L") as string) : Number.POSITIVE_INFINITY;
-  const maxLength = Math.min(
-    MAX_COMMAND_LENGTH,
-    options.has("s") ? parseCount(options.value("s") as string) : MAX_COMMAND_LENGTH,
-  );
+  const maxWords = readLimit(options, "n");
+  const maxLines = readLimit(options, "L");
+  const maxLength = Math.min(MAX_COMMAND_LENGTH, readLimit(options, "s"));
   const baseCommandLength = command.reduce((sum, word) => sum + word.length + 1, 0);
+
   let items: string[] = [];
   let commandLength = baseCommandLength;
   let lineCount = 0;
@@ -110,17 +123,21 @@ async function runBatches(
     lineCount = 0;
     hasRun = true;
   };
+
   for await (const { text, endsLine } of words) {
     if (text === options.value("E")) break;
-    if (items.length > 0 && commandLength + text.length + 1 > maxLength) await runBatch();
-    if (commandLength + text.length + 1 > maxLength) throw new UsageError("argument line too long");
+    const lengthWithSeparator = text.length + 1;
+    if (items.length > 0 && commandLength + lengthWithSeparator > maxLength) await runBatch();
+    commandLength += lengthWithSeparator;
+    if (commandLength > maxLength) throw new UsageError("argument line too long");
     items.push(fromBinaryString(text));
-    commandLength += text.length + 1;
     if (endsLine) lineCount++;
     if (items.length >= maxWords || lineCount >= maxLines) await runBatch();
   }
+
   // With empty input, the command still runs once, unless `-r` is given.
-  if (items.length > 0 || !(hasRun || options.has("r"))) await runBatch();
+  const mustRunOnce = !hasRun && !options.has("r");
+  if (items.length > 0 || mustRunOnce) await runBatch();
 }
 
 const OPTIONS =
@@ -134,14 +151,13 @@ export const xargs: Program = async (process) => {
   if (options.has("0")) delimiter = "\0";
   else if (options.has("d")) delimiter = decodeSedEscapes(toBinaryString(options.value("d") as string));
   else if (options.has("I")) delimiter = "\n";
+  const words = delimiter === undefined ? splitWords(process, input) : splitAtDelimiter(process, input, delimiter);
+
+  const placeholder = options.value("I");
   const runner = new Xargs(process, options);
   try {
-    await runBatches(
-      runner,
-      delimiter === undefined ? splitWords(process, input) : splitAtDelimiter(process, input, delimiter),
-      command,
-      options,
-    );
+    if (placeholder === undefined) await runBatches(runner, words, command, options);
+    else await runForEachItem(runner, words, command, placeholder);
     await runner.waitForAll();
     return runner.code;
   } catch (error) {

@@ -5,31 +5,34 @@ import { ViError, type ViSession } from "./session.js";
 
 const formatSize = (text: string, lines: number): string => `${lines}L, ${Buffer.byteLength(text)}B`;
 
+/** Describes the file that was just loaded, as in `[readonly] 3L, 42B`. */
+function describeLoadedFile(vi: ViSession, text: string): string {
+  const notes = [
+    vi.settings.readonly ? "[readonly] " : "",
+    text && !text.endsWith("\n") ? "[noeol] " : "",
+    vi.isDos ? "[dos] " : "",
+  ];
+  return notes.join("") + formatSize(text, text === "" ? 0 : vi.lines.length);
+}
+
 /** Opens a file, or begins a new one. */
 export function openFile(vi: ViSession, path: string): void {
   vi.name = path;
   // Source: vim, ftplugin/yaml.vim
   if (/\.ya?ml$/.test(path))
     Object.assign(vi.settings, { autoindent: true, expandtab: true, shiftwidth: 2, softtabstop: 2 });
+
   try {
     const text = vi.files.read(path);
     const lines = withoutReturns(text ?? "").replace(/\n$/, "");
     vi.load(lines);
     vi.settings.readonly = !vi.files.isWritable(path);
-    const notes = [
-      vi.settings.readonly ? "[readonly] " : "",
-      text && !text.endsWith("\n") ? "[noeol] " : "",
-      isDos(text ?? "") ? "[dos] " : "",
-    ];
     vi.isDos = isDos(text ?? "");
-    vi.message =
-      text === undefined
-        ? `"${path}" [New]`
-        : `"${path}" ${notes.join("")}${formatSize(text, text === "" ? 0 : vi.lines.length)}`;
+    vi.message = `"${path}" ${text === undefined ? "[New]" : describeLoadedFile(vi, text)}`;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     vi.load("");
-    // clear the name, so that :w cannot overwrite the file with an empty buffer
+    // Clear the name, so that `:w` cannot overwrite the file with an empty buffer.
     vi.name = "";
     vi.message = error.code === "EISDIR" ? `"${path}" is a directory` : `"${path}" [${error.message}]`;
   }
@@ -38,8 +41,29 @@ export function openFile(vi: ViSession, path: string): void {
 interface WritingOptions {
   readonly first: number;
   readonly last: number;
+  /** Set by `:w!`. */
   readonly isForced: boolean;
+  /** Set by `:w >>`. */
   readonly isAppended: boolean;
+}
+
+/** Whether a file does not exist yet. An unreadable file counts as existing. */
+function isNewFile(vi: ViSession, path: string): boolean {
+  try {
+    return vi.files.read(path) === undefined;
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    return false;
+  }
+}
+
+function writeText(vi: ViSession, path: string, text: string, isAppended: boolean): void {
+  try {
+    vi.files.write(path, text, { append: isAppended });
+  } catch (error) {
+    if (!(error instanceof SystemError)) throw error;
+    throw new ViError(`"${path}" E212: Can't open file for writing: ${error.message}`);
+  }
 }
 
 /** Writes the lines from `first` to `last` to a file. Throws ViError if the file cannot be written. */
@@ -48,30 +72,25 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
   const isCurrentFile = path === vi.name;
   if (isCurrentFile && vi.settings.readonly && !isForced)
     throw new ViError("E45: 'readonly' option is set (add ! to override)");
+  const isNew = isNewFile(vi, path);
+  const overwritesOtherFile = !isNew && !isCurrentFile && !isAppended;
+  if (overwritesOtherFile && !isForced) throw new ViError("E13: File exists (add ! to override)");
+
   const isEntireBuffer = first === 0 && last === vi.lines.length - 1;
-  const lines = vi.lines.slice(first, last + 1);
-  // an empty buffer holds a single empty line
-  const isEmpty = isEntireBuffer && lines.length === 1 && lines[0] === "";
-  const text = isEmpty ? "" : lines.map((line) => `${line}${vi.isDos ? "\r" : ""}\n`).join("");
-  let isNew = false;
-  try {
-    isNew = vi.files.read(path) === undefined;
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-  }
-  if (!isNew && !isCurrentFile && !isForced && !isAppended) throw new ViError("E13: File exists (add ! to override)");
-  try {
-    vi.files.write(path, text, { append: isAppended });
-  } catch (error) {
-    if (!(error instanceof SystemError)) throw error;
-    throw new ViError(`"${path}" E212: Can't open file for writing: ${error.message}`);
-  }
+  // An empty buffer holds a single empty line.
+  const isEmpty = isEntireBuffer && vi.lines.length === 1 && vi.lines[0] === "";
+  const lines = isEmpty ? [] : vi.lines.slice(first, last + 1);
+  const lineEnding = vi.isDos ? "\r\n" : "\n";
+  const text = lines.map((line) => line + lineEnding).join("");
+  writeText(vi, path, text, isAppended);
+
   if (vi.name === "") vi.name = path;
   if (path === vi.name && isEntireBuffer) vi.buffer.markSaved();
-  vi.message = `"${path}" ${isNew ? "[New] " : ""}${formatSize(text, isEmpty ? 0 : lines.length)} ${isAppended ? "appended" : "written"}`;
+  const verb = isAppended ? "appended" : "written";
+  vi.message = `"${path}" ${isNew ? "[New] " : ""}${formatSize(text, lines.length)} ${verb}`;
 }
 
-/** Inserts a file's contents, for `:r`. */
+/** Inserts a file's contents after `line`, for `:r`. A negative line means before the first line. */
 export function insertFile(vi: ViSession, path: string, line: number): void {
   let text: string | undefined;
   try {

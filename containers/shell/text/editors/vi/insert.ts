@@ -8,6 +8,7 @@ import type { ViSession, ViSteps } from "./session.js";
 import { tabOf } from "./settings.js";
 
 const isCharacterKey = (name: string): boolean => [...name].length === 1;
+const isExitKey = (name: string): boolean => name === "escape" || name === "^C";
 
 function deleteTo(vi: ViSession, to: TextPosition): void {
   const [from, end] = inOrder(vi.cursor, to);
@@ -31,21 +32,22 @@ const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
     typeText(vi, vi.settings.expandtab ? " ".repeat(tab - (column % tab)) : "\t");
   },
   backspace(vi) {
-    const [blanks] = /^ +$/.exec(vi.line.slice(0, vi.cursor.column)) ?? [""];
+    const { line, column } = vi.cursor;
+    const before = vi.line.slice(0, column);
     const { softtabstop, expandtab } = vi.settings;
-    // Within indentation made of spaces, delete back to the previous multiple of `softtabstop`.
-    const softTabWidth = softtabstop > 0 && expandtab && blanks !== "" ? blanks.length % softtabstop || softtabstop : 0;
-    deleteTo(
-      vi,
-      softTabWidth > 0
-        ? { line: vi.cursor.line, column: vi.cursor.column - softTabWidth }
-        : backward(vi.buffer, vi.cursor),
-    );
+    if (softtabstop > 0 && expandtab && /^ +$/.test(before)) {
+      // Within indentation made of spaces, delete back to the previous multiple of `softtabstop`.
+      const width = before.length % softtabstop || softtabstop;
+      deleteTo(vi, { line, column: column - width });
+    } else {
+      deleteTo(vi, backward(vi.buffer, vi.cursor));
+    }
   },
   delete: (vi) => deleteTo(vi, forward(vi.buffer, vi.cursor)),
   "^T": (vi) => indent(vi, 1),
   "^D": (vi) => indent(vi, -1),
 };
+
 /**
  * Deletes the previous word (^W) or back to the start of the line (^U). If the cursor is past `start`, where the
  * insertion began, the deletion stops there.
@@ -56,7 +58,8 @@ function deleteBackward(vi: ViSession, name: string, start: TextPosition): void 
   if (column === 0) to = backward(vi.buffer, vi.cursor);
   else if (name === "^U") to = { line, column: 0 };
   else to = wordBack(vi.lines, vi.cursor, false);
-  deleteTo(vi, start.line === line && start.column < column && to.column < start.column ? start : to);
+  const crossesStart = start.line === line && start.column < column && to.column < start.column;
+  deleteTo(vi, crossesStart ? start : to);
 }
 
 const MOVES: Readonly<Record<string, (vi: ViSession) => TextPosition>> = {
@@ -77,24 +80,26 @@ function indent(vi: ViSession, direction: number): void {
   vi.cursor = { line, column: vi.lines[line].length - charsAfterCursor };
 }
 
-/** Runs insert mode. The typed text is inserted `count` times, with `separator` between the copies. */
-export function* insertText(vi: ViSession, count = 1, separator = ""): ViSteps<void> {
-  vi.mode = "INSERT";
+function textToRepeatAfterEdit(textToRepeat: string, key: string): string {
+  if (key === "enter") return `${textToRepeat}\n`;
+  if (key === "tab") return `${textToRepeat}\t`;
+  return key === "backspace" ? textToRepeat.slice(0, -1) : "";
+}
+
+/** Applies keys until the user leaves insert mode. Returns the text that a count repeats. */
+function* applyInsertKeys(vi: ViSession): ViSteps<string> {
   let textToRepeat = "";
   let start = vi.cursor;
   for (;;) {
     const { name, text } = yield;
-    if (name === "escape" || name === "^C") break;
+    if (isExitKey(name)) return textToRepeat;
     const added = text ?? (isCharacterKey(name) ? name : undefined);
     if (added !== undefined) {
       typeText(vi, added);
       textToRepeat += added;
     } else if (Object.hasOwn(EDITS, name)) {
       EDITS[name](vi);
-      if (name === "enter") textToRepeat += "\n";
-      else if (name === "tab") textToRepeat += "\t";
-      else if (name === "backspace") textToRepeat = textToRepeat.slice(0, -1);
-      else textToRepeat = "";
+      textToRepeat = textToRepeatAfterEdit(textToRepeat, name);
     } else if (name === "^W" || name === "^U") {
       deleteBackward(vi, name, start);
       textToRepeat = "";
@@ -104,38 +109,58 @@ export function* insertText(vi: ViSession, count = 1, separator = ""): ViSteps<v
       start = vi.cursor;
     }
   }
+}
+
+/** Runs insert mode. The typed text is inserted `count` times, with `separator` between the copies. */
+export function* insertText(vi: ViSession, count = 1, separator = ""): ViSteps<void> {
+  vi.mode = "INSERT";
+  const textToRepeat = yield* applyInsertKeys(vi);
   const repetition = separator + textToRepeat;
   if ((count - 1) * repetition.length > MAX_TEXT_LENGTH) throw new TextTooLong();
   if (count > 1 && textToRepeat !== "") typeText(vi, repetition.repeat(count - 1));
+
   vi.mode = "";
   const { line, column } = vi.cursor;
-  // removes an auto-indent if nothing was typed after it
+  // Remove the automatic indentation if nothing was typed after it.
   if (vi.settings.autoindent && /^[ \t]+$/.test(vi.line) && textToRepeat.trim() === "") {
     vi.buffer.replace({ line, column: 0 }, { line, column: vi.line.length }, "");
     vi.cursor = { line, column: 0 };
   } else vi.cursor = { line, column: previousCharIndex(vi.line, column) };
 }
 
+/** Replaces the character under the cursor, and returns the original. */
+function overwriteCharacter(vi: ViSession, text: string): string {
+  const { line, column } = vi.cursor;
+  const end = { line, column: nextCharIndex(vi.line, column) };
+  const original = vi.buffer.text(vi.cursor, end);
+  vi.cursor = vi.buffer.replace(vi.cursor, end, text);
+  return original;
+}
+
+function restorePreviousCharacter(vi: ViSession, original: string | undefined): void {
+  if (original === undefined) return;
+  const { line, column } = vi.cursor;
+  vi.cursor = { line, column: previousCharIndex(vi.line, column) };
+  vi.buffer.replace(vi.cursor, { line, column }, original);
+}
+
 /** `R`: replace mode. Backspace restores the original characters. */
 export function* overwrite(vi: ViSession): ViSteps<void> {
   vi.mode = "REPLACE";
-  const replaced: string[] = [];
+  const originals: string[] = [];
   for (;;) {
     const { name, text } = yield;
-    if (name === "escape" || name === "^C") break;
-    const { line, column } = vi.cursor;
+    if (isExitKey(name)) break;
     if (name === "backspace") {
-      const old = replaced.pop();
-      if (old === undefined) continue;
-      vi.cursor = { line, column: previousCharIndex(vi.line, column) };
-      vi.buffer.replace(vi.cursor, { line, column }, old);
-    } else if (name === "enter") typeText(vi, "\n");
-    else if (isCharacterKey(name) || text !== undefined) {
-      const added = text ?? name;
-      const end = { line, column: nextCharIndex(vi.line, column) };
-      replaced.push(vi.buffer.text(vi.cursor, end));
-      vi.cursor = vi.buffer.replace(vi.cursor, end, added);
-    } else if (Object.hasOwn(MOVES, name)) vi.cursor = MOVES[name](vi);
+      restorePreviousCharacter(vi, originals.pop());
+    } else if (name === "enter") {
+      typeText(vi, "\n");
+    } else if (isCharacterKey(name) || text !== undefined) {
+      const original = overwriteCharacter(vi, text ?? name);
+      originals.push(original);
+    } else if (Object.hasOwn(MOVES, name)) {
+      vi.cursor = MOVES[name](vi);
+    }
   }
   vi.mode = "";
   vi.cursor = { line: vi.cursor.line, column: previousCharIndex(vi.line, vi.cursor.column) };

@@ -24,6 +24,10 @@ const inclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "with" });
 /** Caps the repeat count of a motion, so that a huge count cannot block the process. */
 const MAX_STEPS = 100_000;
 
+// Values of `isBigWord`. A small word ends at punctuation, and a big word only at whitespace.
+const SMALL_WORD = false;
+const BIG_WORD = true;
+
 function repeatMotion(
   count: number | undefined,
   from: TextPosition,
@@ -40,7 +44,8 @@ function repeatMotion(
 
 function verticalMotion(vi: ViSession, delta: number): ViMotion | undefined {
   const { line } = vi.cursor;
-  if (delta < 0 ? line === 0 : line + 1 === vi.lines.length) return undefined;
+  const isAtEdge = delta < 0 ? line === 0 : line + 1 === vi.lines.length;
+  if (isAtEdge) return undefined;
   const position = vi.clampToCharacter(vi.moves.to(delta));
   vi.moves.correct(position);
   return linewiseMotion(position);
@@ -57,15 +62,34 @@ const horizontalMotion =
     return exclusiveMotion(to);
   };
 
-const wordBackMotion = (vi: ViSession, count: number | undefined, isBigWord: boolean): ViMotion | undefined =>
-  vi.cursor.line + vi.cursor.column === 0
-    ? undefined
-    : exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordBack(vi.lines, position, isBigWord)));
+const wordForwardMotion =
+  (isBigWord: boolean): MoveKey =>
+  (vi, count) =>
+    exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordForward(vi.lines, position, isBigWord)));
+
+const wordEndMotion =
+  (isBigWord: boolean): MoveKey =>
+  (vi, count) =>
+    inclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordEnd(vi.lines, position, isBigWord)));
+
+const wordBackMotion =
+  (isBigWord: boolean): MoveKey =>
+  (vi, count) => {
+    const isAtBufferStart = vi.cursor.line + vi.cursor.column === 0;
+    if (isAtBufferStart) return undefined;
+    return exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordBack(vi.lines, position, isBigWord)));
+  };
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
   return linewiseMotion(vi.firstNonBlank(line));
 };
+
+/** Returns the index of the nearest `char` after or before `index`, or -1. */
+function nextOccurrence(line: string, char: string, index: number, isBackward: boolean): number {
+  if (!isBackward) return line.indexOf(char, index + 1);
+  return index > 0 ? line.lastIndexOf(char, index - 1) : -1;
+}
 
 /**
  * Finds a character in the current line, for `f`, `F`, `t` and `T`. `t` and `T` stop next to the match, so a repeated
@@ -78,9 +102,10 @@ function toCharacter(vi: ViSession, key: string, char: string, count = 1, isRepe
   let index = cursor.column;
   if (isRepeat && stopsBeforeMatch && count === 1) index += isBackward ? -1 : 1;
   for (let i = 0; i < count; i++) {
-    index = isBackward ? (index > 0 ? line.lastIndexOf(char, index - 1) : -1) : line.indexOf(char, index + 1);
+    index = nextOccurrence(line, char, index, isBackward);
     if (index < 0) return undefined;
   }
+
   let column = index;
   if (stopsBeforeMatch) column = isBackward ? index + char.length : previousCharIndex(line, index);
   return isBackward ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
@@ -141,17 +166,14 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
     const line = Math.min(vi.lines.length, vi.cursor.line + count) - 1;
     return inclusiveMotion(vi.clampToCharacter({ line, column: vi.lines[line].length }));
   },
-  w: (vi, count) =>
-    exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordForward(vi.lines, position, false))),
-  W: (vi, count) =>
-    exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
-  "word right": (vi, count) =>
-    exclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordForward(vi.lines, position, true))),
-  b: (vi, count) => wordBackMotion(vi, count, false),
-  B: (vi, count) => wordBackMotion(vi, count, true),
-  "word left": (vi, count) => wordBackMotion(vi, count, true),
-  e: (vi, count) => inclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordEnd(vi.lines, position, false))),
-  E: (vi, count) => inclusiveMotion(repeatMotion(count, vi.cursor, (position) => wordEnd(vi.lines, position, true))),
+  w: wordForwardMotion(SMALL_WORD),
+  W: wordForwardMotion(BIG_WORD),
+  "word right": wordForwardMotion(BIG_WORD),
+  b: wordBackMotion(SMALL_WORD),
+  B: wordBackMotion(BIG_WORD),
+  "word left": wordBackMotion(BIG_WORD),
+  e: wordEndMotion(SMALL_WORD),
+  E: wordEndMotion(BIG_WORD),
   G: (vi, count = vi.lines.length) => toLine(vi, count - 1),
   "last line": (vi) => toLine(vi, vi.lines.length - 1),
   "first line": (vi) => toLine(vi, 0),
@@ -176,45 +198,54 @@ function jump(vi: ViSession, find: () => TextPosition): ViMotion {
   return exclusiveMotion(to);
 }
 
+function* readCharacterMotion(vi: ViSession, key: string, count: number | undefined): ViSteps<ViMotion | undefined> {
+  const { name } = yield;
+  if ([...name].length !== 1) return undefined;
+  vi.charSearch = { key, char: name };
+  return toCharacter(vi, key, name, count);
+}
+
+function* readSearchMotion(vi: ViSession, key: string, count: number | undefined): ViSteps<ViMotion | undefined> {
+  const from = vi.cursor;
+  const to = yield* searchTyped(vi, key, count ?? 1);
+  if (to) vi.marks.set("'", from);
+  return to && exclusiveMotion(to);
+}
+
+/** Reads a mark's name. A quote moves to the mark's line, and a backtick to its exact position. */
+function* readMarkMotion(vi: ViSession, key: string): ViSteps<ViMotion | undefined> {
+  const { name } = yield;
+  const mark = vi.marks.get(name === "`" ? "'" : name);
+  if (!mark || mark.line >= vi.lines.length) return undefined;
+  vi.markJump();
+  return key === "'" ? linewiseMotion(vi.firstNonBlank(mark.line)) : exclusiveMotion(vi.clampToCharacter(mark));
+}
+
+/** `ge`: goes back two words, and then advances to the last word end before the cursor. */
+function toPreviousWordEnd({ lines, cursor }: ViSession): ViMotion | undefined {
+  const begin = wordBack(lines, wordBack(lines, cursor, SMALL_WORD), SMALL_WORD);
+  let to = wordEnd(lines, { ...begin, column: begin.column - 1 }, SMALL_WORD);
+  let next = wordEnd(lines, to, SMALL_WORD);
+  while (isBefore(next, cursor) && isBefore(to, next)) {
+    to = next;
+    next = wordEnd(lines, to, SMALL_WORD);
+  }
+  return isBefore(to, cursor) ? inclusiveMotion(to) : undefined;
+}
+
 /**
  * Reads the motion that starts with this key. Returns undefined if the keys are not a motion, or if the cursor cannot
  * move that way. Throws ViError or RegexError.
  */
 export function* readMotion(vi: ViSession, key: string, count: number | undefined): ViSteps<ViMotion | undefined> {
   if (Object.hasOwn(MOVES, key)) return MOVES[key](vi, count);
-  if (/^[fFtT]$/.test(key)) {
-    const { name } = yield;
-    if ([...name].length !== 1) return undefined;
-    vi.charSearch = { key, char: name };
-    return toCharacter(vi, key, name, count);
-  }
-  if (key === "/" || key === "?") {
-    const from = vi.cursor;
-    const to = yield* searchTyped(vi, key, count ?? 1);
-    if (to) vi.marks.set("'", from);
-    return to && exclusiveMotion(to);
-  }
-  if (key === "'" || key === "`") {
-    const { name } = yield;
-    const mark = vi.marks.get(name === "`" ? "'" : name);
-    if (!mark || mark.line >= vi.lines.length) return undefined;
-    vi.markJump();
-    return key === "'" ? linewiseMotion(vi.firstNonBlank(mark.line)) : exclusiveMotion(vi.clampToCharacter(mark));
-  }
+  if (/^[fFtT]$/.test(key)) return yield* readCharacterMotion(vi, key, count);
+  if (key === "/" || key === "?") return yield* readSearchMotion(vi, key, count);
+  if (key === "'" || key === "`") return yield* readMarkMotion(vi, key);
   if (key !== "g") return undefined;
+
   const { name } = yield;
   if (name === "g") return toLine(vi, (count ?? 1) - 1);
   if (name === "j" || name === "k") return MOVES[name](vi, count);
-  if (name !== "e") return undefined;
-  // `ge` moves to the end of the previous word. Go back two words, then advance to the last word end before the cursor.
-  const isBeforeCursor = (position: TextPosition): boolean => isBefore(position, vi.cursor);
-  const begin = wordBack(vi.lines, wordBack(vi.lines, vi.cursor, false), false);
-  let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);
-  for (
-    let next = wordEnd(vi.lines, to, false);
-    isBeforeCursor(next) && isBefore(to, next);
-    next = wordEnd(vi.lines, to, false)
-  )
-    to = next;
-  return isBeforeCursor(to) ? inclusiveMotion(to) : undefined;
+  return name === "e" ? toPreviousWordEnd(vi) : undefined;
 }

@@ -28,31 +28,34 @@ interface ViOperand {
   readonly start: TextPosition;
 }
 
+function wholeLinesOperand(vi: ViSession, from: TextPosition, count = 1): ViOperand | undefined {
+  const isOnLastLine = from.line + 1 === vi.lines.length;
+  if (isOnLastLine && count > 1) return undefined;
+  return { range: linewiseRange(vi, from.line, from.line + count - 1), start: from };
+}
+
 /** Reads an operator's motion or text object: `w` in `dw`, `y` in `yy`, `i"` in `ci"`. */
 function* readOperand(vi: ViSession, key: string, count: number | undefined): ViSteps<ViOperand | undefined> {
   const from = vi.cursor;
   const next = yield* readCount(yield);
+  // The counts before and after the operator multiply: `2d3w` deletes six words.
   const totalCount = count === undefined && next.count === undefined ? undefined : (count ?? 1) * (next.count ?? 1);
+
   // A doubled operator, such as `dd` or `guu`, acts on whole lines.
-  if (next.key === key || next.key === key.slice(-1)) {
-    const isOnLastLine = from.line + 1 === vi.lines.length;
-    return isOnLastLine && (totalCount ?? 1) > 1
-      ? undefined
-      : { range: linewiseRange(vi, from.line, from.line + (totalCount ?? 1) - 1), start: from };
-  }
+  if (next.key === key || next.key === key.slice(-1)) return wholeLinesOperand(vi, from, totalCount);
   if (next.key === "i" || next.key === "a") {
     const range = objectAt(vi, next.key === "a", (yield).name);
     return range && { range, start: range.from };
   }
+
   const isWordMotion = /^[wW]$/.test(next.key);
   // Unlike `dw`, `cw` does not include the space after the word.
   const stopsAtWordEnd = key === "c" && isWordMotion && /\S/.test(vi.line[from.column] ?? "");
-  const motion = yield* readMotion(
-    vi,
-    stopsAtWordEnd ? changeWordMotionKey(vi, next.key, totalCount) : next.key,
-    totalCount,
-  );
-  return motion && { range: motionRange(vi, from, motion, isWordMotion), start: inOrder(from, motion.to)[0] };
+  const motionKey = stopsAtWordEnd ? changeWordMotionKey(vi, next.key, totalCount) : next.key;
+  const motion = yield* readMotion(vi, motionKey, totalCount);
+  if (!motion) return undefined;
+  const [start] = inOrder(from, motion.to);
+  return { range: motionRange(vi, from, motion, isWordMotion), start };
 }
 
 /**
@@ -84,13 +87,10 @@ const shorthand = (key: string, motion: string): CommandRun =>
       return yield* operate(vi, key, linewiseRange(vi, cursor.line, cursor.line + (count ?? 1) - 1), register);
     const movement = vi.line === "" ? undefined : yield* readMotion(vi, motion, count);
     // An empty line allows no motion, but `s` and `C` still enter insert mode there.
-    if (!movement && !(key === "c" && vi.line === "")) return false;
-    return yield* operate(
-      vi,
-      key,
-      movement ? motionRange(vi, cursor, movement) : { from: cursor, to: cursor, isLinewise: false },
-      register,
-    );
+    const insertsOnEmptyLine = key === "c" && vi.line === "";
+    if (!movement && !insertsOnEmptyLine) return false;
+    const range = movement ? motionRange(vi, cursor, movement) : { from: cursor, to: cursor, isLinewise: false };
+    return yield* operate(vi, key, range, register);
   };
 
 function* replaceCharacters(vi: ViSession, { count = 1 }: ViCommand): ViSteps<boolean> {
@@ -115,7 +115,7 @@ const insertAt = (getColumn: (vi: ViSession) => number): CommandRun =>
     return true;
   };
 
-const openLine = (isAbove: boolean): CommandRun =>
+const openLine = ({ isAbove }: { isAbove: boolean }): CommandRun =>
   function* (vi, { count }) {
     const { line } = vi.cursor;
     const indent = indentOf(vi, line);
@@ -148,6 +148,12 @@ function switchCase(vi: ViSession, count = 1): boolean {
   return true;
 }
 
+/** Returns the range that a count before `:` puts on the command line: that many lines, starting at the cursor. */
+function rangeForCount(count: number | undefined): string {
+  if (count === undefined) return "";
+  return count === 1 ? "." : `.,.+${count - 1}`;
+}
+
 const pageHeight = ({ height }: ViSession): number => Math.max(1, height - 2);
 const halfPageHeight = ({ height }: ViSession): number => Math.ceil(height / 2);
 
@@ -157,8 +163,8 @@ const COMMANDS: Readonly<Record<string, CommandRun>> = {
   a: insertAt(({ line, cursor }) => nextCharIndex(line, cursor.column)),
   I: insertAt(({ line }) => Math.max(0, line.search(/[^ \t]|$/))),
   A: insertAt(({ line }) => line.length),
-  o: openLine(false),
-  O: openLine(true),
+  o: openLine({ isAbove: false }),
+  O: openLine({ isAbove: true }),
   x: shorthand("d", "l"),
   delete: shorthand("d", "l"),
   X: shorthand("d", "h"),
@@ -204,7 +210,7 @@ const COMMANDS: Readonly<Record<string, CommandRun>> = {
     return false;
   },
   *":"(vi, { count }) {
-    yield* readCommandLine(vi, count === undefined ? "" : count === 1 ? "." : `.,.+${count - 1}`);
+    yield* readCommandLine(vi, rangeForCount(count));
     return false;
   },
   *"&"(vi) {

@@ -17,6 +17,9 @@ export const linewiseRange = ({ lines }: ViSession, first: number, last: number)
   return { from: { line: first, column: 0 }, to: { line: end, column: lines[end].length }, isLinewise: true };
 };
 
+const hasOnlyBlanksBefore = ({ lines }: ViSession, { line, column }: TextPosition): boolean =>
+  /^[ \t]*$/.test(lines[line].slice(0, column));
+
 /**
  * Returns the range that a motion covers. Set `isWordMotion` for `w` and `W`: if they land on the first word of a later
  * line, the range ends before that line break.
@@ -32,13 +35,14 @@ export function motionRange(
   // An inclusive motion also covers the character at its end.
   if (kind === "with")
     return { from, to: { line: end.line, column: nextCharIndex(vi.lines[end.line], end.column) }, isLinewise: false };
+
   const previousLineEnd = { line: end.line - 1, column: vi.lines[end.line - 1]?.length ?? 0 };
-  if (isWordMotion && end.line > from.line && /^[ \t]*$/.test(vi.lines[end.line].slice(0, end.column)))
+  if (isWordMotion && end.line > from.line && hasOnlyBlanksBefore(vi, end))
     return { from, to: previousLineEnd, isLinewise: false };
   if (end.column > 0 || end.line === from.line) return { from, to: end, isLinewise: false };
   // An exclusive motion that ends in column 0 stops at the end of the previous line. It becomes linewise if only blanks
   // precede its start. Source: vim's help, "exclusive-linewise"
-  return /^[ \t]*$/.test(vi.lines[from.line].slice(0, from.column))
+  return hasOnlyBlanksBefore(vi, from)
     ? linewiseRange(vi, from.line, previousLineEnd.line)
     : { from, to: previousLineEnd, isLinewise: false };
 }
@@ -58,6 +62,7 @@ export function cut(vi: ViSession, range: ViRange, register: string | undefined)
     vi.cursor = vi.clampToCharacter(from);
     return;
   }
+
   const { lines } = buffer;
   // Also delete one line break: the one after the range or, at the end of the buffer, the one before it.
   if (to.line + 1 < lines.length) buffer.replace(from, { line: to.line + 1, column: 0 }, "");
@@ -90,14 +95,15 @@ export function shift(vi: ViSession, { from, to }: ViRange, delta: number): void
 const toggleCase = (text: string): string =>
   text.replace(/\p{L}/gu, (letter) => (letter === letter.toUpperCase() ? letter.toLowerCase() : letter.toUpperCase()));
 
+function applyCaseOperator(text: string, caseOperator: string): string {
+  if (caseOperator === "u") return text.toLowerCase();
+  return caseOperator === "U" ? text.toUpperCase() : toggleCase(text);
+}
+
 /** Changes the case of a range, for `g~`, `gu` and `gU`. */
 export function recase(vi: ViSession, { from, to }: ViRange, caseOperator: string): void {
   const text = vi.buffer.text(from, to);
-  vi.buffer.replace(
-    from,
-    to,
-    caseOperator === "u" ? text.toLowerCase() : caseOperator === "U" ? text.toUpperCase() : toggleCase(text),
-  );
+  vi.buffer.replace(from, to, applyCaseOperator(text, caseOperator));
   vi.cursor = vi.clampToCharacter(from);
 }
 
@@ -114,8 +120,9 @@ export function joinLines(vi: ViSession, first: number, count: number, addsSpace
   for (let line = first + 1; line <= last; line++) {
     const rest = addsSpaces ? vi.lines[line].trimStart() : vi.lines[line];
     const before = parts[parts.length - 1];
-    const space =
-      !addsSpaces || rest === "" || rest.startsWith(")") || /[ \t]$/.test(before) || length === 0 ? "" : " ";
+    const allowsSpaceAfter = length > 0 && !/[ \t]$/.test(before);
+    const allowsSpaceBefore = rest !== "" && !rest.startsWith(")");
+    const space = addsSpaces && allowsSpaceAfter && allowsSpaceBefore ? " " : "";
     joinColumn = length;
     parts.push(space + rest);
     length += space.length + rest.length;
@@ -130,6 +137,7 @@ export function put(vi: ViSession, count: number, isBefore: boolean, name: strin
   const register = vi.register(name);
   if (!register) return false;
   if (count * (register.text.length + 1) > MAX_TEXT_LENGTH) throw new TextTooLong();
+
   const { line, column } = vi.cursor;
   if (register.isLinewise) {
     const text = Array.from({ length: count }, () => register.text).join("\n");
@@ -138,6 +146,7 @@ export function put(vi: ViSession, count: number, isBefore: boolean, name: strin
     vi.cursor = vi.firstNonBlank(isBefore ? line : line + 1);
     return true;
   }
+
   const position = { line, column: isBefore ? column : nextCharIndex(vi.line, column) };
   const end = vi.buffer.replace(position, position, register.text.repeat(count));
   vi.cursor =

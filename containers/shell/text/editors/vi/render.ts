@@ -5,6 +5,7 @@ import { prefixWithin, suffixWithin, textWidth } from "../../../terminal/width.j
 import { isBefore } from "../buffer.js";
 import { renderRow, toScreenColumn } from "../characters.js";
 import { isAbove, type TextRow, TextRows } from "../rows.js";
+import type { ViRange } from "./operators.js";
 import type { ViSession } from "./session.js";
 import { selectedRange } from "./visual.js";
 
@@ -43,55 +44,91 @@ function renderStatusLine(vi: ViSession, columns: number): string {
   const { cursor, line, mode } = vi;
   if (vi.typed !== undefined) return suffixWithin(vi.typed, columns - 1);
   const text = prefixWithin(vi.message || (mode === "" ? "" : `-- ${mode} --`), columns - 1);
+
   const column = toScreenColumn(line, cursor.column, vi.settings.tabstop) + 1;
   const byteColumn = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
   const scrollPosition = formatScrollPosition(vi);
+  // As in Vim, both the byte column and the screen column are shown if they differ.
   const columnLabel = byteColumn === column ? byteColumn : `${byteColumn}-${column}`;
   const cursorLabel = `${cursor.line + 1},${line === "" ? "0-1" : columnLabel}`;
   const padding = columns - RULER_WIDTH - textWidth(text);
   return padding < 1 ? text : `${text}${" ".repeat(padding)}${cursorLabel.padEnd(14)}${scrollPosition}`;
 }
 
+/** The width of the line numbers, including the space after them. */
+function marginWidth({ settings, lines }: ViSession): number {
+  if (!settings.number && !settings.relativenumber) return 0;
+  return Math.max(3, String(lines.length).length) + 1;
+}
+
+/** Only the first row of a wrapped line shows a number. */
+function renderMargin(vi: ViSession, { line, row }: TextRow, width: number): string {
+  if (width === 0) return "";
+  return row === 0 ? `${marginNumber(vi, line)} `.padStart(width) : " ".repeat(width);
+}
+
+/** A tab character spans several screen columns. In normal mode, the cursor is drawn on the last of them. */
+function drawnCursorColumn({ mode, line, cursor, settings }: ViSession): number {
+  const isOnTabInNormalMode = mode === "" && line[cursor.column] === "\t";
+  if (isOnTabInNormalMode) return toScreenColumn(line, cursor.column + 1, settings.tabstop) - 1;
+  return toScreenColumn(line, cursor.column, settings.tabstop);
+}
+
+interface ViVisibleRow extends TextRow {
+  /** Where each row of the wrapped line starts. */
+  readonly starts: ReturnType<TextRows["starts"]>;
+}
+
+function listVisibleRows({ top, lines, height }: ViSession, layout: TextRows): readonly ViVisibleRow[] {
+  const rows: ViVisibleRow[] = [];
+  for (let line = top.line; line < lines.length && rows.length < height; line++) {
+    const starts = layout.starts(line);
+    const firstRow = line === top.line ? top.row : 0;
+    for (let row = firstRow; row < starts.length && rows.length < height; row++) rows.push({ line, row, starts });
+  }
+  return rows;
+}
+
+function renderRowText(
+  { lines, settings }: ViSession,
+  { line, row, starts }: ViVisibleRow,
+  maxWidth: number,
+  selection: ViRange | undefined,
+): string {
+  const isMarked =
+    selection &&
+    ((column: number): boolean =>
+      !isBefore({ line, column }, selection.from) && isBefore({ line, column }, selection.to));
+  const start = starts[row];
+  const nextStart = starts[row + 1];
+  const width = nextStart ? nextStart.column - start.column : maxWidth;
+  return renderRow(lines[line], { from: start.column, width, tab: settings.tabstop, start, isMarked });
+}
+
+/** Scrolls the session so that its cursor is visible, and renders the screen. */
 export function renderVi(vi: ViSession, { columns, rows }: WindowSize): ScreenFrame {
   const { lines, cursor, settings } = vi;
   const height = Math.max(1, rows - 1);
   vi.height = height;
-  const margin = settings.number || settings.relativenumber ? Math.max(3, String(lines.length).length) + 1 : 0;
+  const margin = marginWidth(vi);
   const layout = new TextRows(lines, Math.max(1, columns - margin), settings.tabstop);
   const column = toScreenColumn(vi.line, cursor.column, settings.tabstop);
-  // A tab character spans several screen columns. In normal mode, the cursor is drawn on the last of them.
-  const cursorColumn =
-    vi.mode === "" && vi.line[cursor.column] === "\t"
-      ? toScreenColumn(vi.line, cursor.column + 1, settings.tabstop) - 1
-      : column;
-  const row = layout.starts(cursor.line).findLastIndex((start) => start.column <= column);
-  vi.top = computeTopRow(vi, layout, { line: cursor.line, row }, height);
-  const range = selectedRange(vi);
+  const cursorRow = layout.starts(cursor.line).findLastIndex((start) => start.column <= column);
+  vi.top = computeTopRow(vi, layout, { line: cursor.line, row: cursorRow }, height);
+
+  const selection = selectedRange(vi);
   const text: string[] = [];
-  let screenCursor: readonly [number, number] = [0, 0];
-  for (
-    let { line, row: firstVisibleRow } = vi.top;
-    text.length < height && line < lines.length;
-    line++, firstVisibleRow = 0
-  ) {
-    const isMarked =
-      range &&
-      ((offset: number): boolean =>
-        !isBefore({ line, column: offset }, range.from) && isBefore({ line, column: offset }, range.to));
-    const starts = layout.starts(line);
-    for (let i = firstVisibleRow; i < starts.length && text.length < height; i++) {
-      const number = marginNumber(vi, line);
-      const marginText = margin === 0 ? "" : i === 0 ? `${String(number).padStart(margin - 1)} ` : " ".repeat(margin);
-      if (line === cursor.line && i === row)
-        screenCursor = [text.length, Math.min(columns - 1, margin + cursorColumn - starts[i].column)];
-      const from = starts[i].column;
-      const width = (starts[i + 1]?.column ?? from + layout.width) - from;
-      text.push(
-        marginText + renderRow(lines[line], { from, width, tab: settings.tabstop, start: starts[i], isMarked }),
-      );
+  let screenCursor: readonly [row: number, column: number] = [0, 0];
+  for (const visibleRow of listVisibleRows(vi, layout)) {
+    const { line, row, starts } = visibleRow;
+    if (line === cursor.line && row === cursorRow) {
+      const columnInRow = drawnCursorColumn(vi) - starts[row].column;
+      screenCursor = [text.length, Math.min(columns - 1, margin + columnInRow)];
     }
+    text.push(renderMargin(vi, visibleRow, margin) + renderRowText(vi, visibleRow, layout.width, selection));
   }
   while (text.length < height) text.push("~");
+
   return {
     rows: [...text, renderStatusLine(vi, columns)],
     cursor: vi.typed === undefined ? screenCursor : [height, Math.min(columns - 1, textWidth(vi.typed))],

@@ -4,6 +4,14 @@ import type { TextPosition } from "../buffer.js";
 import { findFrom, regexSearch, toRegexText } from "../find.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
+/** Vim's character classes, such as `\d`, in POSIX syntax. */
+const CHARACTER_CLASSES: Readonly<Record<string, string>> = {
+  d: "[0-9]",
+  h: "[A-Za-z_]",
+  a: "[A-Za-z]",
+  x: "[0-9A-Fa-f]",
+};
+
 /** Compiles a Vim pattern, which is a POSIX basic regular expression with extra escapes. */
 export function viRegex({ settings }: ViSession, source: string): Regex {
   // A leading `\v` selects extended syntax. `\c` makes the match ignore case, and `\C` makes it case-sensitive.
@@ -11,12 +19,22 @@ export function viRegex({ settings }: ViSession, source: string): Regex {
   const text = source.replace(/^\\[vmM]/, "").replace(/\\[cC]/g, "");
   const smartcaseApplies = settings.smartcase && /\p{Lu}/u.test(text);
   const ignoreCase = source.includes("\\c") || (settings.ignorecase && !smartcaseApplies && !source.includes("\\C"));
-  const posixPattern = text.replace(
-    /\\([dhax])/g,
-    (_, letter: string) => ({ d: "[0-9]", h: "[A-Za-z_]", a: "[A-Za-z]", x: "[0-9A-Fa-f]" })[letter] ?? "",
-  );
+  const posixPattern = text.replace(/\\([dhax])/g, (_, letter: string) => CHARACTER_CLASSES[letter]);
   return new Regex(toRegexText(posixPattern), { extended: isExtended, ignoreCase });
 }
+
+/** Returns the prompt's input after a key. Only the first line of pasted text is used. */
+function editInput(input: string, key: string, pasted = ""): string {
+  if (key === "backspace") return [...input].slice(0, -1).join("");
+  if (key === "^U") return "";
+  if (key === "^W") return input.replace(/\S*\s*$/, "");
+  if (key === "paste") return input + pasted.replace(/\n.*/s, "");
+  const isCharacter = [...key].length === 1;
+  return isCharacter ? input + key : input;
+}
+
+const cancelsPrompt = (key: string, input: string): boolean =>
+  key === "escape" || key === "^C" || (key === "backspace" && input === "");
 
 /** Reads a line after `:`, `/` or `?`. Returns undefined if the user cancels. */
 export function* readLine(vi: ViSession, promptChar: string, text = ""): ViSteps<string | undefined> {
@@ -32,14 +50,11 @@ export function* readLine(vi: ViSession, promptChar: string, text = ""): ViSteps
         if (input !== "" && input !== history.at(-1)) history.push(input);
         return input;
       }
-      if (name === "escape" || name === "^C" || (name === "backspace" && input === "")) return undefined;
-      if (name === "backspace") entries[entryIndex] = [...input].slice(0, -1).join("");
-      else if (name === "^U") entries[entryIndex] = "";
-      else if (name === "^W") entries[entryIndex] = input.replace(/\S*\s*$/, "");
-      else if (name === "up") entryIndex = Math.max(0, entryIndex - 1);
+      if (cancelsPrompt(name, input)) return undefined;
+
+      if (name === "up") entryIndex = Math.max(0, entryIndex - 1);
       else if (name === "down") entryIndex = Math.min(entries.length - 1, entryIndex + 1);
-      else if (name === "paste") entries[entryIndex] += pasted?.replace(/\n.*/s, "") ?? "";
-      else if ([...name].length === 1) entries[entryIndex] += name;
+      else entries[entryIndex] = editInput(input, name, pasted);
     }
   } finally {
     vi.typed = undefined;
@@ -73,11 +88,10 @@ export function* searchTyped(vi: ViSession, promptChar: string, count: number): 
   const typed = yield* readLine(vi, promptChar);
   if (typed === undefined) return undefined;
   const isBackward = promptChar === "?";
-  // An empty pattern repeats the last one. Otherwise, drop everything from an unescaped closing delimiter.
-  const text =
-    typed === ""
-      ? (vi.search?.text ?? "")
-      : typed.replace(isBackward ? /(?<!\\)\?.*$/ : /(?<!\\)\/.*$/, "").replaceAll(`\\${promptChar}`, promptChar);
+  const fromClosingDelimiter = isBackward ? /(?<!\\)\?.*$/ : /(?<!\\)\/.*$/;
+  const pattern = typed.replace(fromClosingDelimiter, "").replaceAll(`\\${promptChar}`, promptChar);
+  // Empty input repeats the last pattern.
+  const text = typed === "" ? (vi.search?.text ?? "") : pattern;
   if (text === "") throw new ViError("E35: No previous regular expression");
   vi.search = { regex: viRegex(vi, text), text, isBackward };
   return searchNext(vi, count);

@@ -54,24 +54,31 @@ const fullName = (name: string): string => {
   return Object.hasOwn(SIZE_ABBREVIATIONS, name) ? SIZE_ABBREVIATIONS[name] : name;
 };
 
+const NO_MESSAGE = "";
+
+function setOrShowSize(settings: ViSettings, name: Size, value: string | undefined, word: string): string {
+  if (value === undefined) return `  ${name}=${settings[name]}`;
+  if (!/^\d{1,3}$/.test(value) || (name === "tabstop" && Number(value) === 0))
+    return `E487: Argument must be positive: ${word}`;
+  settings[name] = Number(value);
+  return NO_MESSAGE;
+}
+
 /** Applies one argument of `:set`. Returns the message to show, if any. */
 export function setOption(settings: ViSettings, word: string): string {
   // Parse `name`, `name!` (toggle), `name?` (query), or `name=value`.
   const [, typedName = "", sign = "", value] = /^([a-zA-Z_]+)(?:([!?])|[=:](.*))?$/.exec(word) ?? [];
   const name = fullName(typedName);
-  if (isSize(settings, name)) {
-    if (value === undefined) return `  ${name}=${settings[name]}`;
-    if (!/^\d{1,3}$/.test(value) || (name === "tabstop" && Number(value) === 0))
-      return `E487: Argument must be positive: ${word}`;
-    settings[name] = Number(value);
-    return "";
-  }
+  if (isSize(settings, name)) return setOrShowSize(settings, name, value, word);
+
+  // The prefix `no` clears a flag, and `inv` toggles it.
   const [, prefix = "", rest = ""] = isFlag(settings, name) ? [] : (/^(no|inv)(.+)$/.exec(typedName) ?? []);
   const flag = prefix === "" ? name : fullName(rest);
-  if (!isFlag(settings, flag)) return IGNORED.test(typedName) ? "" : `E518: Unknown option: ${word}`;
+  if (!isFlag(settings, flag)) return IGNORED.test(typedName) ? NO_MESSAGE : `E518: Unknown option: ${word}`;
   if (sign === "?") return `${settings[flag] ? "  " : "no"}${flag}`;
-  settings[flag] = sign === "!" || prefix === "inv" ? !settings[flag] : prefix === "";
-  return "";
+  const isToggle = sign === "!" || prefix === "inv";
+  settings[flag] = isToggle ? !settings[flag] : prefix !== "no";
+  return NO_MESSAGE;
 }
 
 /** The indentation width for `>` and `<`. */
