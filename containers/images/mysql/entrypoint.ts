@@ -5,7 +5,7 @@ import { listScripts, runScripts } from "../sql/entrypoint.js";
 import { passesStartupRules } from "../sql/startup-rules.js";
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 import { writeAndReturn } from "../write.js";
-import { logFormatOf, type MysqlRun } from "./messages.js";
+import { logFormatOf, type MysqlLogValues } from "./messages.js";
 import { imageSetting, initialize, runServer } from "./server.js";
 import { readServerSettings } from "./settings.js";
 
@@ -95,7 +95,7 @@ class MysqlEntrypoint {
       return 1;
     }
     initialize(process, dialect, dataDir, password);
-    await process.stderr.write(logFormat.initialized(logValues));
+    await process.stderr.write(logFormat.initializationLog(logValues));
     await this.log("Database files initialized");
 
     await this.logTemporaryServerStart(logValues);
@@ -128,7 +128,7 @@ class MysqlEntrypoint {
     );
   }
 
-  private async logTemporaryServerStart(logValues: MysqlRun): Promise<void> {
+  private async logTemporaryServerStart(logValues: MysqlLogValues): Promise<void> {
     await this.log("Starting temporary server");
     await this.process.stderr.write(logFormatOf(this.dialect).started(logValues));
     await this.log("Temporary server started.");
@@ -153,7 +153,7 @@ class MysqlEntrypoint {
     );
   }
 
-  private async logEndOfSetup(logValues: MysqlRun): Promise<void> {
+  private async logEndOfSetup(logValues: MysqlLogValues): Promise<void> {
     const { stdout, stderr } = this.process;
     await this.log("Stopping temporary server");
     await stderr.write(logFormatOf(this.dialect).stopped(logValues));

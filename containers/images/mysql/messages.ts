@@ -5,7 +5,7 @@
 import { isAtLeast, type SqlDialect } from "../sql/tokens.js";
 
 /** The values that appear in a server's startup and shutdown logs. */
-export interface MysqlRun {
+export interface MysqlLogValues {
   readonly version: string;
   /** The time of the log lines, in milliseconds since the epoch. */
   readonly ms: number;
@@ -17,11 +17,11 @@ export interface MysqlRun {
 interface MysqlLogFormat {
   /** The package name in the entry point's log. */
   packageOf(version: string): string;
-  initialized(run: MysqlRun): string;
-  started(run: MysqlRun): string;
-  stopped(run: MysqlRun): string;
+  initializationLog(run: MysqlLogValues): string;
+  started(run: MysqlLogValues): string;
+  stopped(run: MysqlLogValues): string;
   /** The log lines for a port that is already in use. */
-  portTaken(run: MysqlRun): string;
+  portTaken(run: MysqlLogValues): string;
   /** Formats arbitrary log messages. */
   errors(ms: number, texts: readonly string[], level?: string): string;
 }
@@ -42,7 +42,7 @@ const portInUseMessages = (port: number): readonly [string, string, string] => [
 /** The log format of MySQL 5.7 and earlier. */
 const MYSQL_5_LOG: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el7`,
-  initialized: ({ ms }) => `${formatTimestamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,
+  initializationLog: ({ ms }) => `${formatTimestamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,
   started({ version, ms, pid, port }) {
     const texts = [
       `mysqld (mysqld ${version}) starting as process ${pid} ...`,
@@ -67,7 +67,7 @@ const INNODB = [
 
 const MYSQL_8_LOG: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el9`,
-  initialized: ({ version, ms, pid }) =>
+  initializationLog: ({ version, ms, pid }) =>
     formatStampedLines(ms, [
       ...since84(version, "0 [System] [MY-015017] [Server] MySQL Server Initialization - start."),
       `0 [System] [MY-013169] [Server] /usr/sbin/mysqld (mysqld ${version}) initializing of server in progress as process ${pid}`,
@@ -116,7 +116,7 @@ function mariadbLines(ms: number, texts: readonly string[], level = "Note"): str
 const MARIADB_LOG: MysqlLogFormat = {
   errors: (ms, texts, level = "ERROR") => mariadbLines(ms, texts, level),
   packageOf: (version) => `1:${version}+maria~ubu2404`,
-  initialized: () => "",
+  initializationLog: () => "",
   started: ({ version, ms, pid, port }) =>
     mariadbLines(ms, [
       `Starting MariaDB ${version}-${MARIADB_BUILD} source revision as process ${pid}`,

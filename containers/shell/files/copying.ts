@@ -208,7 +208,7 @@ export interface RemoveOptions {
   readonly onRemoved?: (path: string, isFolder: boolean) => Promise<void>;
 }
 
-async function removeFolder(process: Process, path: string, options: RemoveOptions): Promise<number> {
+async function removeRecursively(process: Process, path: string, options: RemoveOptions): Promise<number> {
   const { files } = process;
   let code = 0;
   if (options.ask && !(await options.ask(`descend into directory '${path}'? `))) return 0;
@@ -230,7 +230,7 @@ async function removeOrThrow(process: Process, path: string, options: RemoveOpti
 
   const isFolder = stat.kind === "directory";
   if (isFolder) {
-    if (options.recursive) return removeFolder(process, path, options);
+    if (options.recursive) return removeRecursively(process, path, options);
     if (!options.emptyFolders) {
       await printError(process, `'${path}' is a directory`);
       return 1;

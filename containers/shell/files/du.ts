@@ -7,7 +7,7 @@ import { isGnu } from "../users.js";
 import { join } from "./copying.js";
 
 class DiskUsage {
-  code = 0;
+  exitCode = 0;
 
   constructor(
     private readonly process: Process,
@@ -46,7 +46,7 @@ class DiskUsage {
       if (this.shouldPrint(depth, isFolder)) await this.process.stdout.write(`${this.formatSize(bytes)}\t${path}\n`);
       return bytes;
     });
-    if (sum === undefined) this.code = 1;
+    if (sum === undefined) this.exitCode = 1;
     return sum ?? 0;
   }
 }
@@ -57,5 +57,5 @@ export const du: Program = async (process) => {
   let sum = 0;
   for (const path of options.rest.length > 0 ? options.rest : ["."]) sum += await usage.measure(path);
   if (options.has("c")) await process.stdout.write(`${usage.formatSize(sum)}\ttotal\n`);
-  return usage.code;
+  return usage.exitCode;
 };

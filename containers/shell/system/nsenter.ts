@@ -12,7 +12,7 @@ const NAMESPACE = /^(?:-[muinpUCTrwFa]+|--(?:all|mount|uts|ipc|net|pid|user|cgro
 
 interface NsenterOptions {
   /** The path of the mount namespace to enter, if any. */
-  readonly file: string | undefined;
+  readonly namespacePath: string | undefined;
   readonly command: readonly string[];
 }
 
@@ -21,40 +21,40 @@ const selectsMountNamespace = (option: string): boolean =>
   /^-[a-zA-Z]*[ma]/.test(option) || /^--(?:mount|all)\b/.test(option);
 
 function parseArguments(args: readonly string[]): NsenterOptions {
-  let target: string | undefined;
-  let file: string | undefined;
+  let targetPid: string | undefined;
+  let namespacePath: string | undefined;
   let entersMounts = false;
   let index = 0;
   for (; index < args.length; index++) {
     const word = args[index];
     const [, attachedPid] = /^(?:-t|--target=)(\d+)$/.exec(word) ?? [];
-    if (word === "-t" || word === "--target") target = args[++index];
-    else if (attachedPid !== undefined) target = attachedPid;
+    if (word === "-t" || word === "--target") targetPid = args[++index];
+    else if (attachedPid !== undefined) targetPid = attachedPid;
     else if (NAMESPACE.test(word)) {
       const mountFile = /^--mount=(.*)$/s.exec(word)?.[1];
-      file = mountFile ?? file;
+      namespacePath = mountFile ?? namespacePath;
       entersMounts ||= selectsMountNamespace(word);
     } else break;
   }
   if (args[index] === "--") index++;
 
   const command = args.slice(index);
-  if (!entersMounts) return { file: undefined, command };
-  return { file: file ?? `/proc/${target ?? "self"}/ns/mnt`, command };
+  if (!entersMounts) return { namespacePath: undefined, command };
+  return { namespacePath: namespacePath ?? `/proc/${targetPid ?? "self"}/ns/mnt`, command };
 }
 
 export const nsenter: Program = async (process) => {
-  const { file, command } = parseArguments(process.args.slice(1));
+  const { namespacePath, command } = parseArguments(process.args.slice(1));
   const args = command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"];
-  if (!hasCapability(process, "SYS_ADMIN") && file !== undefined) {
-    await printError(process, `can't open '${file}': Permission denied`);
+  if (!hasCapability(process, "SYS_ADMIN") && namespacePath !== undefined) {
+    await printError(process, `can't open '${namespacePath}': Permission denied`);
     return 1;
   }
 
   // In a path such as /rootfs/proc/1/ns/mnt, the part before /proc is where the node's disk is mounted.
-  const [, root, pid] = /^(.*)\/proc\/(\w+)\/ns\/mnt$/s.exec(file ?? "") ?? [];
-  if (file !== undefined && (root === undefined || !process.files.kind(`${root}/proc/${pid}`))) {
-    await printError(process, `can't open '${file}': No such file or directory`);
+  const [, root, pid] = /^(.*)\/proc\/(\w+)\/ns\/mnt$/s.exec(namespacePath ?? "") ?? [];
+  if (namespacePath !== undefined && (root === undefined || !process.files.kind(`${root}/proc/${pid}`))) {
+    await printError(process, `can't open '${namespacePath}': No such file or directory`);
     return 1;
   }
 

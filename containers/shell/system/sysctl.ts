@@ -4,17 +4,17 @@ import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
 
-const FOLDER = "/proc/sys";
-const FILE = "/etc/sysctl.conf";
+const PARAMETERS_FOLDER = "/proc/sys";
+const DEFAULT_SETTINGS_FILE = "/etc/sysctl.conf";
 
 /** Returns the file for a parameter, written as `net.ipv4.ip_forward` or `net/ipv4/ip_forward`. */
-const pathOf = (name: string): string => `${FOLDER}/${name.replaceAll(".", "/")}`;
+const pathOf = (name: string): string => `${PARAMETERS_FOLDER}/${name.replaceAll(".", "/")}`;
 
 const readFileText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString();
 
 function listParameters(process: Process, path: string): string[] {
   const { files } = process;
-  if (files.kind(path) !== "directory") return [path.slice(FOLDER.length + 1).replaceAll("/", ".")];
+  if (files.kind(path) !== "directory") return [path.slice(PARAMETERS_FOLDER.length + 1).replaceAll("/", ".")];
   return files.names(path).flatMap((name) => listParameters(process, `${path}/${name}`));
 }
 
@@ -28,9 +28,9 @@ const parseSettingsFile = (text: string): string[] =>
 
 /** Returns what to do: each item is a `name` to read or a `name=value` to write. */
 function listRequests(process: Process, options: CommandOptions): readonly string[] {
-  if (options.has("a")) return listParameters(process, FOLDER);
+  if (options.has("a")) return listParameters(process, PARAMETERS_FOLDER);
   if (!options.has("p")) return options.rest;
-  const paths = options.rest.length > 0 ? options.rest : [FILE];
+  const paths = options.rest.length > 0 ? options.rest : [DEFAULT_SETTINGS_FILE];
   return paths.flatMap((path) => parseSettingsFile(readFileText(process, path)));
 }
 

@@ -137,7 +137,7 @@ class MongoshParser {
     }
     if (this.isAt("function") && this.tokens[this.position + 1]?.kind === "name") {
       this.position++;
-      return { kind: "declare", name: this.expectName(), value: this.parseFunctionRest() };
+      return { kind: "declare", name: this.expectName(), value: this.parseParametersAndBody() };
     }
     if (this.accept("throw")) return { kind: "throw", value: this.parseExpression() };
     if (!this.accept("return")) return { kind: "expression", value: this.parseExpression() };
@@ -204,7 +204,7 @@ class MongoshParser {
     names,
     body,
   });
-  private parseFunctionRest = (): ScriptNode => this.functionNode(this.parseParameters(), this.parseBlock());
+  private parseParametersAndBody = (): ScriptNode => this.functionNode(this.parseParameters(), this.parseBlock());
 
   private parseConditional(): ScriptNode {
     const test = this.parseBinary(0);
@@ -267,7 +267,7 @@ class MongoshParser {
     if (kind === "number") return { kind: "value", value: Number(text) };
     if (kind === "text") return { kind: "value", value: text };
     if (kind === "template") return parseTemplate(text);
-    if (kind === "name" && text === "function") return this.parseFunctionRest();
+    if (kind === "name" && text === "function") return this.parseParametersAndBody();
     if (kind === "name")
       return Object.hasOwn(LITERALS, text) ? { kind: "value", value: LITERALS[text] } : { kind: "name", name: text };
     if (text === "[") return { kind: "list", items: this.parseExpressionList("]") };

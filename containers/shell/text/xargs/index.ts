@@ -14,7 +14,7 @@ const MAX_COMMAND_LENGTH = 32 * 1024;
 const EXIT_CODES = { commandFailed: 123, commandAborted: 124, commandKilled: 125, cannotRun: 126, notFound: 127 };
 
 /** Thrown to make xargs print a message and exit with `code`. */
-class Stop extends Error {
+class XargsExit extends Error {
   constructor(
     readonly code: number,
     text: string,
@@ -45,7 +45,7 @@ class Xargs {
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const code = error.code === "ENOENT" ? EXIT_CODES.notFound : EXIT_CODES.cannotRun;
-      throw new Stop(code, `${args[0]}: ${error.message}`);
+      throw new XargsExit(code, `${args[0]}: ${error.message}`);
     }
 
     const completion = process.until(exited).then((code) => this.checkExitCode(args[0], code));
@@ -69,8 +69,8 @@ class Xargs {
   }
 
   private checkExitCode(name: string, code: number): void {
-    if (code === 255) throw new Stop(EXIT_CODES.commandAborted, `${name}: exited with status 255; aborting`);
-    if (code > 128) throw new Stop(EXIT_CODES.commandKilled, `${name}: killed by signal ${code - 128}`);
+    if (code === 255) throw new XargsExit(EXIT_CODES.commandAborted, `${name}: exited with status 255; aborting`);
+    if (code > 128) throw new XargsExit(EXIT_CODES.commandKilled, `${name}: killed by signal ${code - 128}`);
     if (code !== 0) this.code = EXIT_CODES.commandFailed;
   }
 
@@ -161,7 +161,7 @@ export const xargs: Program = async (process) => {
     await runner.waitForAll();
     return runner.code;
   } catch (error) {
-    if (!(error instanceof Stop)) throw error;
+    if (!(error instanceof XargsExit)) throw error;
     await printError(process, error.message);
     return error.code;
   }

@@ -5,7 +5,7 @@ import { backward, forward } from "../moves.js";
 import { wordBack } from "./boundaries.js";
 import { linewiseRange, shift } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
-import { tabOf } from "./settings.js";
+import { tabWidthOf } from "./settings.js";
 
 const isCharacterKey = (name: string): boolean => [...name].length === 1;
 const isExitKey = (name: string): boolean => name === "escape" || name === "^C";
@@ -27,7 +27,7 @@ export const indentOf = ({ settings, lines }: ViSession, line: number): string =
 const EDITS: Readonly<Record<string, (vi: ViSession) => void>> = {
   enter: (vi) => typeText(vi, `\n${indentOf(vi, vi.cursor.line)}`),
   tab(vi) {
-    const tab = tabOf(vi.settings);
+    const tab = tabWidthOf(vi.settings);
     const column = toScreenColumn(vi.line, vi.cursor.column, vi.settings.tabstop);
     typeText(vi, vi.settings.expandtab ? " ".repeat(tab - (column % tab)) : "\t");
   },

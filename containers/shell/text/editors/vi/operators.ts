@@ -3,7 +3,7 @@ import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buf
 import { nextCharIndex } from "../characters.js";
 import type { ViMotion } from "./motions.js";
 import type { ViSession } from "./session.js";
-import { shiftOf } from "./settings.js";
+import { shiftWidthOf } from "./settings.js";
 
 export interface ViRange {
   readonly from: TextPosition;
@@ -81,7 +81,7 @@ export function shift(vi: ViSession, { from, to }: ViRange, delta: number): void
     const [blanks] = /^[ \t]*/.exec(text) ?? [""];
     let width = 0;
     for (const char of blanks) width += char === "\t" ? tabstop - (width % tabstop) : 1;
-    const newWidth = Math.max(0, width + delta * shiftOf(vi.settings));
+    const newWidth = Math.max(0, width + delta * shiftWidthOf(vi.settings));
     const indent = expandtab
       ? " ".repeat(newWidth)
       : "\t".repeat(Math.floor(newWidth / tabstop)) + " ".repeat(newWidth % tabstop);

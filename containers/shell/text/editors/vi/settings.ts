@@ -82,6 +82,6 @@ export function setOption(settings: ViSettings, word: string): string {
 }
 
 /** The indentation width for `>` and `<`. */
-export const shiftOf = ({ shiftwidth, tabstop }: ViSettings): number => shiftwidth || tabstop;
+export const shiftWidthOf = ({ shiftwidth, tabstop }: ViSettings): number => shiftwidth || tabstop;
 /** The width of Tab in insert mode. */
-export const tabOf = ({ softtabstop, tabstop }: ViSettings): number => softtabstop || tabstop;
+export const tabWidthOf = ({ softtabstop, tabstop }: ViSettings): number => softtabstop || tabstop;
