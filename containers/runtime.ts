@@ -1,6 +1,6 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
 import type { Containers } from "./container.js";
-import { Disks } from "./files/disk.js";
+import { Disks } from "./files/disks.js";
 import { folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
 import { classifyCommand } from "./images/classify.js";

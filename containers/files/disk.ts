@@ -15,25 +15,25 @@ import {
   lutimesSync,
   mkdirSync,
   openSync,
-  readdirSync,
   readFileSync,
   readlinkSync,
   readSync,
   renameSync,
   rmdirSync,
   type Stats,
-  statSync,
   symlinkSync,
   unlinkSync,
   writeFileSync,
   writeSync,
 } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
-import { isErrno, SystemError } from "../errors.js";
+import { dirname, sep } from "node:path";
+import { SystemError } from "../errors.js";
 import { type Anchor, Anchors } from "./anchors.js";
+import { DiskSpace, measureSize, type SizeLimit, UNTRACKED_SPACE } from "./disk-space.js";
 import type { Stat } from "./files.js";
-import { type HostFileSystem, scratchPathIn, THIS_HOST, withExactInode } from "./host.js";
-import { fitsHost, type HostEntry, HostNames } from "./host-names.js";
+import { scratchPathIn, withExactInode } from "./host.js";
+import { callHost, lstatIfExists } from "./host-calls.js";
+import { fitsHost, type HostEntry, type HostNames } from "./host-names.js";
 import type {
   ContainerVolume,
   FileNode,
@@ -45,37 +45,18 @@ import type {
   VolumeDiskLocation,
 } from "./node.js";
 import { Owners, type Ownership } from "./owners.js";
-import { isLinuxName, unescapeName } from "./stored-name.js";
+import { isLinuxName } from "./stored-name.js";
 
 /** O_NONBLOCK keeps `open` from blocking if someone has replaced the file with a named pipe. */
 const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
-/** The default capacity, equal to that of a node's disk. */
-const DEFAULT_CAPACITY = 20 * 1024 ** 3;
-/** The maximum number of files to measure for a disk's initial usage. Further files count as empty. */
-const MAX_COUNTED_FILES = 20_000;
 /** Limits folder depth, because each path component is checked synchronously. */
 const MAX_DEPTH = 256;
-
-/** Calls the host's file system, and converts its errors to SystemError. */
-function callHost<T>(call: () => T): T {
-  try {
-    return call();
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (error instanceof SystemError || code === undefined) throw error;
-    if (code === "EDQUOT") throw new SystemError("ENOSPC");
-    if (code === "EILSEQ") throw new SystemError("EINVAL", "the host's file system does not allow this name");
-    if (isErrno(code)) throw new SystemError(code);
-    throw new SystemError(code === "ERR_INVALID_ARG_VALUE" ? "EINVAL" : "EIO");
-  }
-}
 
 /**
  * Converts a container's file mode to the mode set on the host. The host file is always readable and writable by
  * mockube, but never writable by others and never setuid.
  */
 const hostMode = (mode: number, isFolder: boolean): number => (mode & 0o755) | (isFolder ? 0o700 : 0o600);
-const lstatIfExists = (path: string): Stats | undefined => callHost(() => THIS_HOST.lstat(path));
 
 interface DiskPath {
   /** The path on the disk as pods see it, with slashes. */
@@ -84,11 +65,19 @@ interface DiskPath {
   readonly hostPath: string;
 }
 
+/** What a disk needs from its cluster. */
+interface DiskEnvironment {
+  /** Returns the cluster's time. */
+  now(): number;
+  /** Throws EIO if the cluster no longer owns its state folder. */
+  assertAvailable(): void;
+}
+
 /**
  * A host folder that acts as one disk. The owners and modes that containers see are recorded in a journal file beside
  * the folder.
  */
-class DiskRoot {
+export class DiskRoot {
   readonly owners: Owners;
   /** The modes to report for volume root folders until a program changes them, by path. */
   private readonly initialModes = new Map<string, number>();
@@ -101,7 +90,7 @@ class DiskRoot {
     readonly identity: Pick<Stats, "ino" | "birthtimeMs">,
     /** The file beside the folder that records owners and modes. */
     private readonly journalPath: string,
-    private readonly disks: Pick<Disks, "now" | "assertAvailable">,
+    private readonly environment: DiskEnvironment,
     readonly names: HostNames,
   ) {
     this.owners = new Owners({
@@ -138,7 +127,7 @@ class DiskRoot {
 
   /** Looks up a file or folder. Throws ENOENT if it is missing, or if the path contains a symlink. */
   find(path: string | undefined, diskSpace: DiskSpace): DiskFile | DiskFolder {
-    this.disks.assertAvailable();
+    this.environment.assertAvailable();
     if (path === undefined) throw new SystemError("ENOENT");
     let entry: HostEntry = { hostPath: this.folder, stats: lstatIfExists(this.folder) };
     for (const name of path.split("/").filter((segment) => segment !== "")) {
@@ -212,7 +201,7 @@ class DiskRoot {
 
   /** Returns the cluster's time, or undefined if it is within a second of the host's time. */
   clusterTime(): number | undefined {
-    const now = this.disks.now();
+    const now = this.environment.now();
     return Math.abs(now - Date.now()) < 1000 ? undefined : now;
   }
 
@@ -221,8 +210,6 @@ class DiskRoot {
     if (modified !== undefined) callHost(() => lutimesSync(hostPath, modified / 1000, modified / 1000));
   }
 }
-
-type SizeLimit = () => number | undefined;
 
 class DiskVolume implements ContainerVolume {
   readonly device: string;
@@ -252,47 +239,6 @@ class DiskVolume implements ContainerVolume {
 
   subVolume(node: FileTreeNode): ContainerVolume {
     return new DiskVolume(this.disk, this.disk.anchor((node as DiskFolder).path), this.diskSpace, this);
-  }
-}
-
-/** A volume's usage and capacity. */
-class DiskSpace {
-  limit: SizeLimit = () => undefined;
-  private usedBytes: number | undefined;
-
-  constructor(private readonly measureUsage: () => number) {}
-
-  space(): { readonly size: number; readonly used: number } {
-    this.usedBytes ??= this.measureUsage();
-    return { size: this.limit() ?? DEFAULT_CAPACITY, used: this.usedBytes };
-  }
-
-  /** Adds to the usage, or frees space if `bytes` is negative. Throws ENOSPC if the capacity would be exceeded. */
-  reserve(bytes: number): void {
-    const { size, used } = this.space();
-    if (bytes > 0 && used + bytes > size) throw new SystemError("ENOSPC");
-    this.usedBytes = used + bytes;
-  }
-}
-
-/** A dummy usage tracker for read-only lookups, which need no space accounting. */
-const UNTRACKED_SPACE = new DiskSpace(() => 0);
-
-/** Returns the total size of a path in bytes. Unreadable files count as empty. */
-function measureSize(path: string, budget = { remainingFiles: MAX_COUNTED_FILES }): number {
-  const stats = lstatIfExists(path);
-  if (!stats?.isDirectory()) return stats?.isFile() ? stats.size : 0;
-  let bytes = 0;
-  for (const name of listIfReadable(path))
-    if (budget.remainingFiles-- > 0) bytes += measureSize(join(path, name), budget);
-  return bytes;
-}
-
-function listIfReadable(path: string): readonly string[] {
-  try {
-    return readdirSync(path);
-  } catch {
-    return [];
   }
 }
 
@@ -510,116 +456,5 @@ function renameOnWindows(source: string, { hostPath, stats }: HostEntry): void {
     if (stats?.isDirectory()) mkdirSync(hostPath);
     if (!["EPERM", "EBUSY"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
     throw new SystemError("EBUSY", "Windows cannot replace an open file, or move a folder that contains one");
-  }
-}
-
-/** The name of the ownership journal next to a disk's folder. It cannot collide with a volume, node or pod name. */
-const journalFileName = (disk: string): string => `.${disk}.owners`;
-const JOURNAL_FILE_NAME = /^\.(.+)\.owners$/;
-
-/**
- * The disks of a cluster. Each folder two levels below the state folder is a disk, such as `volumes/pvc-1` or
- * `nodes/worker`. Its parent folder (`volumes`, `nodes`) is its "group". All users of a disk share one `DiskRoot`.
- */
-export class Disks {
-  private readonly cleanedGroups = new Set<string>();
-  private readonly names = new Map<string, HostNames>();
-  private readonly cachedDisks = new Map<string, WeakRef<DiskRoot>>();
-  private readonly finalizer = new FinalizationRegistry<string>((name) => {
-    if (!this.cachedDisks.get(name)?.deref()) this.cachedDisks.delete(name);
-  });
-
-  constructor(
-    /** The state folder. */
-    readonly root: string,
-    readonly now: () => number,
-    private readonly host: HostFileSystem = THIS_HOST,
-    private readonly isFolderLost?: () => boolean,
-  ) {}
-
-  /**
-   * Throws EIO if this cluster no longer owns its state folder, for example because it was deleted. The same paths may
-   * now hold another cluster's files.
-   */
-  assertAvailable(): void {
-    if (this.isFolderLost?.()) throw new SystemError("EIO");
-  }
-
-  /**
-   * Returns the disk that contains a folder, creating it if needed, and the folder's path on it. Throws EACCES for a
-   * folder outside the state folder.
-   */
-  locate(folder: string): { readonly disk: DiskRoot; readonly path: string } {
-    const [group, name, ...rest] = relative(this.root, folder).split(sep);
-    if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
-    this.assertAvailable();
-    // It is safe to follow a symlink here. Pods cannot write to the top level of the state folder, so only the user can
-    // have created it.
-    if (!callHost(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory())
-      this.ensureFolder(group);
-    if (!this.cleanedGroups.has(group)) this.removeStaleJournals(group);
-    return { disk: this.openDisk(group, name), path: rest.map(unescapeName).join("/") };
-  }
-
-  /** Maps a pod's path, relative to `folder`, to a host path. Creates nothing, and does not follow links. */
-  hostPath(folder: string, path: string): string {
-    return this.hostNamesForGroup(relative(this.root, folder).split(sep)[0]).path(folder, path);
-  }
-
-  /** Returns the total size of a folder in bytes. */
-  used(folder: string): number {
-    const { disk, path } = this.locate(folder);
-    return disk.anchor(path).value.space().used;
-  }
-
-  private hostNamesForGroup(group: string): HostNames {
-    const names = this.names.get(group) ?? new HostNames(this.host, join(this.root, group));
-    this.names.set(group, names);
-    return names;
-  }
-
-  /** Removes the journals of deleted disks, when their parent folder is first used. */
-  private removeStaleJournals(group: string): void {
-    this.cleanedGroups.add(group);
-    const names = new Set(callHost(() => readdirSync(join(this.root, group))));
-    for (const name of names) {
-      const [, disk] = JOURNAL_FILE_NAME.exec(name) ?? [];
-      if (disk !== undefined && !names.has(disk)) callHost(() => unlinkSync(join(this.root, group, name)));
-    }
-  }
-
-  private openDisk(group: string, name: string): DiskRoot {
-    const key = join(group, name);
-    const { stats, isNew } = this.ensureFolder(key);
-    const cachedDisk = this.cachedDisks.get(key)?.deref();
-    if (cachedDisk && this.isSameFolder(cachedDisk.identity, stats)) return cachedDisk;
-    const names = this.hostNamesForGroup(group);
-    names.clearListings();
-    const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalFileName(name)), this, names);
-    // Ownership records are stale if the folder is new or was recreated.
-    if (isNew || cachedDisk) disk.owners.clear();
-    this.cachedDisks.set(key, new WeakRef(disk));
-    this.finalizer.register(disk, key);
-    return disk;
-  }
-
-  private isSameFolder(before: DiskRoot["identity"], now: Stats): boolean {
-    if (before.ino !== now.ino) return false;
-    if (before.birthtimeMs === now.birthtimeMs) return true;
-    // A different birth time normally means that the folder was recreated with the same inode. However, some file
-    // systems report the ctime as the birth time, so it changes on its own. Detect those by comparing the two times of
-    // the state folder.
-    const root = lstatIfExists(this.root);
-    return root?.birthtimeMs === root?.ctimeMs;
-  }
-
-  private ensureFolder(path: string): { readonly stats: Stats; readonly isNew: boolean } {
-    const hostPath = join(this.root, path);
-    const existingStats = lstatIfExists(hostPath);
-    // Recursive, because the state folder of a fork does not exist until it is first used.
-    if (!existingStats) callHost(() => mkdirSync(hostPath, { recursive: true, mode: 0o755 }));
-    const stats = existingStats ?? lstatIfExists(hostPath);
-    if (!stats?.isDirectory()) throw new SystemError("ENOTDIR");
-    return { stats, isNew: !existingStats };
   }
 }

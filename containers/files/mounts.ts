@@ -2,7 +2,7 @@
 import { posix } from "node:path";
 import type { FolderSource, InitialFile, Mount, VolumeSource } from "../container.js";
 import { MountError, SystemError } from "../errors.js";
-import type { Disks } from "./disk.js";
+import type { Disks } from "./disks.js";
 import type { ProcessUser } from "./files.js";
 import { applyFsGroup } from "./group.js";
 import { type FolderEntry, file, folder } from "./layer.js";

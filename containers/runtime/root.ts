@@ -2,7 +2,7 @@
 import type { ContainerConfig } from "../container.js";
 import { cgroupVolume } from "../files/cgroup.js";
 import { devVolume } from "../files/dev.js";
-import type { Disks } from "../files/disk.js";
+import type { Disks } from "../files/disks.js";
 import type { ProcessFiles } from "../files/files.js";
 import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../files/layer.js";
 import { memoryVolume } from "../files/memory.js";

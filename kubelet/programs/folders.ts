@@ -133,7 +133,7 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
       rmSync(trash, { recursive: true, force: true });
       renameSync(folder, trash);
       removeInBackground(trash);
-      // Also remove the record of file ownership (containers/files/disk.ts).
+      // Also remove the record of file ownership (containers/files/disks.ts).
       rmSync(join(stateFolder, `${owner}s`, `.${name}.owners`), { force: true });
     },
   };

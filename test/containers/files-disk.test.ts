@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, lstatSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { Disks } from "../../containers/files/disk.js";
+import { Disks } from "../../containers/files/disks.js";
 import type { ProcessUser } from "../../containers/files/files.js";
 import { machine, TIME, text } from "./files-mounted.js";
 

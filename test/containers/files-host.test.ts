@@ -1,7 +1,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, type Stats, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { Disks } from "../../containers/files/disk.js";
+import { Disks } from "../../containers/files/disks.js";
 import type { ProcessFiles } from "../../containers/files/files.js";
 import { type HostFileSystem, THIS_HOST, withExactInode } from "../../containers/files/host.js";
 import { escapeName, isPortableName, unescapeName } from "../../containers/files/stored-name.js";

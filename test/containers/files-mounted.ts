@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeF
 import { join } from "node:path";
 import { expect, inject } from "vitest";
 import type { FolderSource, Mount } from "../../containers/container.js";
-import { Disks } from "../../containers/files/disk.js";
+import { Disks } from "../../containers/files/disks.js";
 import type { ProcessUser } from "../../containers/files/files.js";
 import { type FolderEntry, folder } from "../../containers/files/layer.js";
 import { memoryVolume } from "../../containers/files/memory.js";

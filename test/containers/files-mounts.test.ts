@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Mount, VolumeFile, VolumeSource } from "../../containers/container.js";
-import { Disks } from "../../containers/files/disk.js";
+import { Disks } from "../../containers/files/disks.js";
 import { file, folder, link } from "../../containers/files/layer.js";
 import { at, mounted, scratch, text } from "./files-mounted.js";
 

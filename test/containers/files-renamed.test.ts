@@ -2,7 +2,7 @@
 import { dirname, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { Mount } from "../../containers/container.js";
-import { Disks } from "../../containers/files/disk.js";
+import { Disks } from "../../containers/files/disks.js";
 import type { FileTreeView } from "../../containers/files/view.js";
 import { machine, mounted, TIME, text } from "./files-mounted.js";
 

@@ -45,7 +45,7 @@ export function createDirectories(root: string): Directories {
       if (error.code !== "ENOENT") throw error;
     });
     await rm(trash, { recursive: true, force: true });
-    // Also remove the record of file ownership (containers/files/disk.ts).
+    // Also remove the record of file ownership (containers/files/disks.ts).
     await rm(join(root, `.${name}.owners`), { force: true });
   };
   const disks = createDiskFolders(root);

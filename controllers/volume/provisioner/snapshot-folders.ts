@@ -8,7 +8,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, 
 import { join } from "node:path";
 import { copyTree } from "./copy-tree.js";
 
-/** A folder, and the record of its files' owners (containers/files/disk.ts). */
+/** A folder, and the record of its files' owners (containers/files/disks.ts). */
 interface FolderWithOwners {
   readonly files: string;
   readonly owners: string;

@@ -1,0 +1,54 @@
+/** Tracks how much of a volume's capacity its files use. */
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { SystemError } from "../errors.js";
+import { lstatIfExists } from "./host-calls.js";
+
+/** The default capacity, equal to that of a node's disk. */
+const DEFAULT_CAPACITY = 20 * 1024 ** 3;
+/** The maximum number of files to measure for a disk's initial usage. Further files count as empty. */
+const MAX_COUNTED_FILES = 20_000;
+
+/** Returns the current capacity in bytes, or undefined for the default. */
+export type SizeLimit = () => number | undefined;
+
+/** A volume's usage and capacity. */
+export class DiskSpace {
+  limit: SizeLimit = () => undefined;
+  private usedBytes: number | undefined;
+
+  constructor(private readonly measureUsage: () => number) {}
+
+  space(): { readonly size: number; readonly used: number } {
+    this.usedBytes ??= this.measureUsage();
+    return { size: this.limit() ?? DEFAULT_CAPACITY, used: this.usedBytes };
+  }
+
+  /** Adds to the usage, or frees space if `bytes` is negative. Throws ENOSPC if the capacity would be exceeded. */
+  reserve(bytes: number): void {
+    const { size, used } = this.space();
+    if (bytes > 0 && used + bytes > size) throw new SystemError("ENOSPC");
+    this.usedBytes = used + bytes;
+  }
+}
+
+/** A dummy usage tracker for read-only lookups, which need no space accounting. */
+export const UNTRACKED_SPACE = new DiskSpace(() => 0);
+
+/** Returns the total size of a path in bytes. Unreadable files count as empty. */
+export function measureSize(path: string, budget = { remainingFiles: MAX_COUNTED_FILES }): number {
+  const stats = lstatIfExists(path);
+  if (!stats?.isDirectory()) return stats?.isFile() ? stats.size : 0;
+  let bytes = 0;
+  for (const name of listIfReadable(path))
+    if (budget.remainingFiles-- > 0) bytes += measureSize(join(path, name), budget);
+  return bytes;
+}
+
+function listIfReadable(path: string): readonly string[] {
+  try {
+    return readdirSync(path);
+  } catch {
+    return [];
+  }
+}
