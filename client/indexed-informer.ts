@@ -7,6 +7,7 @@ class InformerIndex {
   readonly byKey = new Map<string, Map<string, ApiObject>>();
   constructor(readonly keys: (object: ApiObject) => readonly string[]) {}
 
+  /** Moves the object with the cache key `key` from the buckets of its old state to those of its new state. */
   update(key: string, before: ApiObject | undefined, after: ApiObject | undefined): void {
     const oldKeys = before ? this.keys(before) : [];
     const newKeys = after ? this.keys(after) : [];
@@ -29,15 +30,23 @@ class InformerIndex {
 
 export interface InformerChange {
   readonly key: string;
+  /** The previously cached object. Undefined if the object is new. */
   readonly before: ApiObject | undefined;
   /** The new object, or the last state of a deleted one. */
   readonly object: ApiObject;
   readonly isDeleted: boolean;
 }
 
+function notify(handler: InformerHandler<ApiObject>, { before, object, isDeleted }: InformerChange): void {
+  if (isDeleted) handler.delete?.(object);
+  else if (before) handler.update?.(object, before);
+  else handler.add?.(object);
+}
+
 /** The base class of informers, which manages indexes and handlers. */
 export abstract class IndexedInformer implements Informer {
   protected readonly handlers = new Set<InformerHandler<ApiObject>>();
+  /** For each index name, the function that returns an object's index keys. */
   readonly #indexers = new Map<string, (object: ApiObject) => readonly string[]>();
   /** The indexes built so far. Each is built on first use, because most are never queried. */
   readonly #indexes = new Map<string, InformerIndex>();
@@ -72,13 +81,11 @@ export abstract class IndexedInformer implements Informer {
    * index.
    */
   protected dispatch(changes: readonly InformerChange[]): void {
-    for (const { key, before, object, isDeleted } of changes)
+    for (const { key, before, object, isDeleted } of changes) {
       for (const index of this.#indexes.values()) index.update(key, before, isDeleted ? undefined : object);
-    for (const { before, object, isDeleted } of changes)
-      for (const handler of this.handlers) {
-        if (isDeleted) handler.delete?.(object);
-        else if (before) handler.update?.(object, before);
-        else handler.add?.(object);
-      }
+    }
+    for (const change of changes) {
+      for (const handler of this.handlers) notify(handler, change);
+    }
   }
 }

@@ -25,21 +25,29 @@ interface NodeErrorFields {
   readonly hostname?: string;
 }
 
-/** Returns the message to show for any error. Node's system errors are reworded, with advice where there is some. */
-export function describeError(error: unknown): string {
-  if (error instanceof UserError) return error.message;
-  const { code, port, address, path, hostname } = error as NodeErrorFields;
+function describeListenError({ code, port, address, hostname }: NodeErrorFields): string | undefined {
   if (code === "EADDRINUSE")
     return `port ${port} on ${address} is in use; choose others with --port for the API, --dns-port for DNS and --page-port for the web UI (0 picks a free port)`;
   if (code === "EACCES" && port !== undefined) return `not allowed to listen on port ${port}; choose one above 1023`;
   if (code === "EADDRNOTAVAIL") return `${address} is not an address of this machine`;
   if (hostname !== undefined)
     return `cannot resolve host "${hostname}" (${code}); specify an address to listen on, such as --host 127.0.0.1`;
+  return undefined;
+}
+
+function describeFileError({ code, path }: NodeErrorFields): string | undefined {
   if (code === "ENOENT" && path !== undefined) return `there is no ${path}`;
   if (code === "EISDIR" && path !== undefined) return `${path} is a folder`;
   if (path !== undefined && (code === "EACCES" || code === "EPERM" || code === "EROFS"))
     return `cannot write ${path}: ${code === "EROFS" ? "read-only file system" : "permission denied"}`;
   if (code === "ENOTDIR" || code === "EEXIST") return `${path} is not a folder`;
   if (code === "ENOSPC") return "no space left on the device";
-  return (error as Error)?.message ?? String(error);
+  return undefined;
+}
+
+/** Returns the message to show for any error. Node's system errors are reworded, with advice where there is some. */
+export function describeError(error: unknown): string {
+  if (error instanceof UserError) return error.message;
+  const fields = error as NodeErrorFields;
+  return describeListenError(fields) ?? describeFileError(fields) ?? (error as Error)?.message ?? String(error);
 }

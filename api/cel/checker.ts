@@ -47,6 +47,9 @@ function qualifiedName(expr: Expr): string | undefined {
   return operand === undefined ? undefined : `${operand}.${expr.field}`;
 }
 
+/** In CEL, a leading dot marks a name as absolute. */
+const withoutLeadingDot = (name: string): string => (name.startsWith(".") ? name.slice(1) : name);
+
 /** The function that a call resolves to, and its overloads that match the arguments. */
 export interface Callee {
   readonly name: string;
@@ -58,6 +61,7 @@ export interface Callee {
 }
 
 export class Checker {
+  /** The type of each checked node. It may contain type variables, which `typeOf` resolves. */
   readonly types = new Map<Expr, CelType>();
   /** The full name of the variable or type that each identifier or field selection refers to, if it refers to one. */
   readonly names = new Map<Expr, string>();
@@ -84,7 +88,17 @@ export class Checker {
 
   /** Returns the type of a node after all type parameters are resolved. */
   typeOf(expr: Expr): CelType {
-    return substitute(this.unifier.bindings, this.rawType(expr), true);
+    return this.finalType(this.rawType(expr));
+  }
+
+  /** Replaces the type variables that are bound so far, and keeps the others. */
+  private withBindings(type: CelType): CelType {
+    return substitute(this.unifier.bindings, type, false);
+  }
+
+  /** Replaces all type variables. Those that are not bound become `dyn`. */
+  private finalType(type: CelType): CelType {
+    return substitute(this.unifier.bindings, type, true);
   }
 
   /** Returns a node's recorded type, which may still contain type variables. */
@@ -113,13 +127,13 @@ export class Checker {
   /** Returns the type of the variable that a name resolves to. Records the name in `names`, without a leading dot. */
   private resolveVariable(expr: Expr, name: string): CelType | undefined {
     const found = this.findDeclaredType(name);
-    if (found) this.names.set(expr, name.replace(/^\./, ""));
+    if (found) this.names.set(expr, withoutLeadingDot(name));
     return found;
   }
 
   /** Looks up a name among the variables, then the message types, then the built-in type names. */
   private findDeclaredType(name: string): CelType | undefined {
-    const bareName = name.startsWith(".") ? name.slice(1) : name;
+    const bareName = withoutLeadingDot(name);
     for (const scope of this.scopes) {
       const found = scope.get(bareName);
       if (found) return found;
@@ -129,7 +143,7 @@ export class Checker {
   }
 
   private overloads(name: string): readonly Overload[] | undefined {
-    const bareName = name.startsWith(".") ? name.slice(1) : name;
+    const bareName = withoutLeadingDot(name);
     return PATCH_FUNCTIONS.has(bareName) && !this.env.patches ? undefined : overloadsOf(bareName);
   }
 
@@ -137,7 +151,8 @@ export class Checker {
     // A macro can put the same node in the tree twice. Such a node is normally checked only once. If it has errors, it
     // is checked again so that each use reports them, unless the error limit has been exceeded.
     const errorsBefore = this.source.errorCount;
-    if (this.types.has(expr) && (!this.failed.has(expr) || errorsBefore > MAX_REPORTED)) return;
+    const needsRecheck = this.failed.has(expr) && errorsBefore <= MAX_REPORTED;
+    if (this.types.has(expr) && !needsRecheck) return;
     this.types.set(expr, this.inferType(expr));
     if (this.source.errorCount > errorsBefore) this.failed.add(expr);
   }
@@ -152,8 +167,8 @@ export class Checker {
         const name = qualifiedName(expr);
         const variableType = name === undefined ? undefined : this.resolveVariable(expr, name);
         if (variableType) return variableType;
-        const field = this.checkSelect(expr, expr.operand, expr.field, false);
-        return expr.testOnly ? BOOL : substitute(this.unifier.bindings, field, false);
+        const field = this.checkSelect(expr, expr.operand, expr.field, /* optional */ false);
+        return expr.testOnly ? BOOL : this.withBindings(field);
       }
       case "call":
         return this.checkCall(expr);
@@ -181,7 +196,7 @@ export class Checker {
 
   private checkSelect(expr: Expr, operand: Expr, field: string, optional: boolean): CelType {
     this.check(operand);
-    const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.rawType(operand), false));
+    const [target, wasOptional] = unwrapOptional(this.withBindings(this.rawType(operand)));
     let result = DYN;
     if (target.kind === "map") result = target.params[1];
     else if (target.kind === "struct") result = this.resolveFieldType(expr.offset, target.name, field);
@@ -195,25 +210,55 @@ export class Checker {
     // This operator is the optional field selection `a.?b`. Its second argument is the field name.
     if (expr.name === "_?._") {
       const [operand, field] = expr.args as [Expr, Expr & { kind: "literal" }];
-      return substitute(this.unifier.bindings, this.checkSelect(expr, operand, String(field.value), true), false);
+      return this.withBindings(this.checkSelect(expr, operand, String(field.value), /* optional */ true));
     }
+
     for (const arg of expr.args) this.check(arg);
-    if (!expr.target) {
-      const overloads = this.overloads(expr.name);
-      return overloads
-        ? this.resolveOverload(expr, expr.name, overloads, undefined)
-        : this.reportUndeclared(expr.offset, expr.name);
-    }
+    if (!expr.target) return this.resolveCall(expr);
+
     // `a.b.c()` calls the function named `a.b.c` if it exists. Otherwise it calls the method `c` on the value `a.b`.
     const prefix = qualifiedName(expr.target);
     const qualifiedOverloads = prefix === undefined ? undefined : this.overloads(`${prefix}.${expr.name}`);
     if (qualifiedOverloads)
-      return this.resolveOverload(expr, `${prefix}.${expr.name}`.replace(/^\./, ""), qualifiedOverloads, undefined);
+      return this.resolveOverload(expr, withoutLeadingDot(`${prefix}.${expr.name}`), qualifiedOverloads);
     this.check(expr.target);
+    return this.resolveCall(expr);
+  }
+
+  /** Resolves a call by its unqualified name. Its target and arguments must have been checked already. */
+  private resolveCall(expr: Expr & { kind: "call" }): CelType {
     const overloads = this.overloads(expr.name);
     return overloads
       ? this.resolveOverload(expr, expr.name, overloads, expr.target)
       : this.reportUndeclared(expr.offset, expr.name);
+  }
+
+  /** Logical operators are checked directly, without overload resolution. */
+  private checkLogicalOperands(operands: readonly Expr[]): CelType {
+    let result = BOOL;
+    for (const operand of operands) {
+      const type = this.rawType(operand);
+      if (this.unify([type], [BOOL])) continue;
+      this.reportMismatch(operand.offset, BOOL, type);
+      result = ERROR;
+    }
+    return result;
+  }
+
+  /** Unifies the argument types with those of an overload. Returns its result type, or undefined on a mismatch. */
+  private applyOverload(overload: Overload, types: readonly CelType[]): CelType | undefined {
+    const typeVariables = new Map(overload.params.map((p) => [p, this.newTypeVariable()]));
+    const instantiate = (type: CelType): CelType => substitute(typeVariables, type, false);
+    if (!this.unify(types, overload.args.map(instantiate))) return undefined;
+    return this.withBindings(instantiate(overload.result));
+  }
+
+  /** Formats argument types as `(int, int)`, or as `string.(int)` for a method call. */
+  private formatSignature(types: readonly CelType[], isMethodCall: boolean): string {
+    const typeNames = types.map((type) => formatType(this.finalType(type)));
+    if (!isMethodCall) return `(${typeNames.join(", ")})`;
+    const [receiver, ...rest] = typeNames;
+    return `${receiver}.(${rest.join(", ")})`;
   }
 
   /** Records the overloads that accept the arguments, and returns their result type, or `dyn` if they disagree. */
@@ -221,39 +266,29 @@ export class Checker {
     expr: Expr & { kind: "call" },
     name: string,
     overloads: readonly Overload[],
-    target: Expr | undefined,
+    target?: Expr,
   ): CelType {
     const { offset, args } = expr;
+    if (name === "_&&_" || name === "_||_") return this.checkLogicalOperands(args);
+
+    const isMethodCall = target !== undefined;
     const nodes = target ? [target, ...args] : args;
     const types = nodes.map((node) => this.rawType(node));
-    // Logical operators are checked directly, without overload resolution.
-    if (name === "_&&_" || name === "_||_") {
-      const nonBoolean = args.filter((arg, i) => {
-        const isMismatch = !this.unify([types[i]], [BOOL]);
-        if (isMismatch) this.reportMismatch(arg.offset, BOOL, types[i]);
-        return isMismatch;
-      });
-      return nonBoolean.length > 0 ? ERROR : BOOL;
-    }
     let result: CelType | undefined;
     const matching: Overload[] = [];
-    this.calls.set(expr, { name: name.replace(/^\./, ""), overloads: matching, member: target !== undefined });
+    this.calls.set(expr, { name: withoutLeadingDot(name), overloads: matching, member: isMethodCall });
     for (const overload of overloads) {
-      if (overload.member !== (target !== undefined)) continue;
-      const typeVariables = new Map(overload.params.map((p) => [p, this.newTypeVariable()]));
-      const expected = overload.args.map((arg) => substitute(typeVariables, arg, false));
-      if (!this.unify(types, expected)) continue;
+      if (overload.member !== isMethodCall) continue;
+      const type = this.applyOverload(overload, types);
+      if (!type) continue;
       matching.push(overload);
-      const type = substitute(this.unifier.bindings, substitute(typeVariables, overload.result, false), false);
       if (!result) result = type;
       else if (!isDyn(result) && !isExact(type, result)) result = DYN;
     }
     if (result) return result;
-    const [first, ...rest] = types.map((type) => formatType(substitute(this.unifier.bindings, type, true)));
-    const signature = target
-      ? `${first}.(${rest.join(", ")})`
-      : `(${[first, ...rest].filter((t) => t !== undefined).join(", ")})`;
-    this.source.report(offset, `found no matching overload for '${name.replace(/^\./, "")}' applied to '${signature}'`);
+
+    const signature = this.formatSignature(types, isMethodCall);
+    this.source.report(offset, `found no matching overload for '${withoutLeadingDot(name)}' applied to '${signature}'`);
     return ERROR;
   }
 
@@ -304,14 +339,23 @@ export class Checker {
     return mapType(keyType ?? this.newTypeVariable(), values ?? this.newTypeVariable());
   }
 
+  /** Returns the message type that a declared name stands for. Reports an error if it stands for anything else. */
+  private requireMessageType(offset: number, declared: CelType): CelType {
+    if (declared.kind === "error") return ERROR;
+    if (declared.kind !== "type") {
+      this.source.report(offset, `'${declared.name}' is not a type`);
+      return ERROR;
+    }
+    const [namedType] = declared.params;
+    if (namedType?.kind === "struct") return namedType;
+    this.source.report(offset, `'${namedType?.name ?? "type"}' is not a message type`);
+    return ERROR;
+  }
+
   private checkStruct(expr: Expr & { kind: "struct" }): CelType {
     const declared = this.findDeclaredType(expr.name);
     if (!declared) return this.reportUndeclared(expr.offset, expr.name);
-    let type = ERROR;
-    if (declared.kind !== "type") {
-      if (declared.kind !== "error") this.source.report(expr.offset, `'${declared.name}' is not a type`);
-    } else if (declared.params[0]?.kind === "struct") type = declared.params[0];
-    else this.source.report(expr.offset, `'${declared.params[0]?.name ?? "type"}' is not a message type`);
+    const type = this.requireMessageType(expr.offset, declared);
     for (const field of expr.fields) {
       this.check(field.value);
       const expected = this.resolveFieldType(field.offset, type.kind === "struct" ? type.name : expr.name, field.name);
@@ -328,7 +372,7 @@ export class Checker {
 
   /** Returns the types of the variables in a loop over `range`. */
   private loopTypes(range: Expr, hasTwoVariables: boolean): CelType[] {
-    const type = substitute(this.unifier.bindings, this.rawType(range), false);
+    const type = this.withBindings(this.rawType(range));
     const [first = DYN, second = DYN] = type.params;
     switch (type.kind) {
       case "list":
@@ -361,6 +405,7 @@ export class Checker {
       CelType,
       CelType | undefined,
     ];
+
     const outerScopes = this.scopes;
     const scopesWithAccumulator = [new Map([[comprehension.accumulator, accumulatorType]]), ...outerScopes];
     const loopScope = new Map([[comprehension.iterVar, first]]);
@@ -370,9 +415,11 @@ export class Checker {
     this.assertType(comprehension.condition, BOOL);
     this.check(comprehension.step);
     this.assertType(comprehension.step, accumulatorType);
+
+    // The result can use the accumulator, but not the loop variables.
     this.scopes = scopesWithAccumulator;
     this.check(comprehension.result);
     this.scopes = outerScopes;
-    return substitute(this.unifier.bindings, this.rawType(comprehension.result), false);
+    return this.withBindings(this.rawType(comprehension.result));
   }
 }

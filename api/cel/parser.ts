@@ -28,6 +28,11 @@ const AFTER_MEMBER = tokenSet(".", "[", "epsilon");
 const METHOD_ARGUMENTS: ArgumentStates = { sync: 115, close: 117, after: AFTER_MEMBER };
 const AFTER_CONDITION = tokenSet("?", "epsilon");
 const AFTER_TERM = { "||": tokenSet("||", "epsilon"), "&&": tokenSet("&&", "epsilon") } as const;
+/** The grammar states of the rules conditionalOr and conditionalAnd. */
+const LOGICAL_STATES = {
+  "||": { firstTerm: 45, loopEntry: 50, operator: 46, nextTerm: 47, loopBack: 52 },
+  "&&": { firstTerm: 53, loopEntry: 58, operator: 54, nextTerm: 55, loopBack: 60 },
+} as const;
 const MEMBER_START = tokenSet(".", "[");
 const PRECEDENCE: Partial<Record<CelTokenKind, number>> = { "*": 3, "/": 3, "%": 3, "+": 2, "-": 2 };
 
@@ -46,7 +51,9 @@ class CelParser extends PrimaryParser {
         () => undefined,
       );
     });
-    if (completed) for (const [offset, message] of this.errors) this.source.report(offset, message);
+    if (completed) {
+      for (const [offset, message] of this.errors) this.source.report(offset, message);
+    }
     return result;
   }
 
@@ -70,19 +77,19 @@ class CelParser extends PrimaryParser {
 
   /** Parses a chain of `||` or `&&` terms into a balanced tree (the rules conditionalOr and conditionalAnd). */
   private parseLogical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
-    const isOr = op === "||";
+    const states = LOGICAL_STATES[op];
     this.enterRule(op, state, follow);
     try {
       const afterTerm = AFTER_TERM[op];
       const parseTerm = (termState: number): Expr =>
-        isOr ? this.parseLogical("&&", termState, afterTerm) : this.parseRelation(termState, 0, afterTerm);
-      const terms = [parseTerm(isOr ? 45 : 53)];
+        op === "||" ? this.parseLogical("&&", termState, afterTerm) : this.parseRelation(termState, 0, afterTerm);
+      const terms = [parseTerm(states.firstTerm)];
       const operatorOffsets: number[] = [];
-      this.sync(isOr ? 50 : 58, afterTerm);
+      this.sync(states.loopEntry, afterTerm);
       while (this.peek() === op) {
-        operatorOffsets.push(this.match(isOr ? 46 : 54, op, EXPR).offset);
-        terms.push(parseTerm(isOr ? 47 : 55));
-        this.sync(isOr ? 52 : 60, afterTerm);
+        operatorOffsets.push(this.match(states.operator, op, EXPR).offset);
+        terms.push(parseTerm(states.nextTerm));
+        this.sync(states.loopBack, afterTerm);
       }
       return this.buildBalancedTree(`_${op}_`, terms, operatorOffsets, 0, operatorOffsets.length - 1);
     } catch (error) {
@@ -162,12 +169,32 @@ class CelParser extends PrimaryParser {
     }
   }
 
-  /** Whether the next minus is the sign of a number rather than an operator. Throws if no operand follows it. */
-  private isNegativeLiteral(): boolean {
-    const following = this.peek(2);
-    if (isNumber(following)) return true;
-    if (!PRIMARY.has(following)) throw this.noViableAlternative(2);
-    return false;
+  /** Throws unless an operand can start at this position. Position 1 is the next token. */
+  private requireOperandAt(position: number): void {
+    if (!PRIMARY.has(this.peek(position))) throw this.noViableAlternative(position);
+  }
+
+  private matchNotOperators(): CelToken[] {
+    const ops: CelToken[] = [];
+    this.sync(88, tokenSet("!"));
+    do {
+      ops.push(this.match(87, "!", tokenSet("!", PRIMARY)));
+      this.sync(90, tokenSet("!", PRIMARY), "loopBack");
+    } while (this.peek() === "!");
+    return ops;
+  }
+
+  /** Consumes a run of minus signs. A repeated minus is always an operator, even before a number. */
+  private matchMinusOperators(): CelToken[] {
+    const ops: CelToken[] = [];
+    this.sync(94, tokenSet("-"));
+    do {
+      ops.push(this.match(93, "-", PRIMARY));
+      this.sync(96, PRIMARY, "loopBack");
+      this.requireOperandAt(1);
+      if (this.peek() === "-") this.requireOperandAt(2);
+    } while (this.peek() === "-");
+    return ops;
   }
 
   /** Parses an operand that may be preceded by several `!` or several `-`. Pairs of these operators cancel out. */
@@ -176,31 +203,19 @@ class CelParser extends PrimaryParser {
     try {
       this.sync(99, EXPR);
       if (this.peek() === "!") {
-        const ops: CelToken[] = [];
-        this.sync(88, tokenSet("!"));
-        do {
-          ops.push(this.match(87, "!", tokenSet("!", PRIMARY)));
-          this.sync(90, tokenSet("!", PRIMARY), "loopBack");
-        } while (this.peek() === "!");
+        const ops = this.matchNotOperators();
         const operand = this.parseMember(92, END);
         return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "!_", [operand]);
       }
-      if (this.peek() !== "-" || this.isNegativeLiteral()) {
-        if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
-        return this.parseMember(86, END);
+      // A single minus before a number is the sign of the literal, and not an operator.
+      if (this.peek() === "-" && !isNumber(this.peek(2))) {
+        this.requireOperandAt(2);
+        const ops = this.matchMinusOperators();
+        const operand = this.parseMember(98, END);
+        return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "-_", [operand]);
       }
-      const ops: CelToken[] = [];
-      this.sync(94, tokenSet("-"));
-      do {
-        ops.push(this.match(93, "-", PRIMARY));
-        this.sync(96, PRIMARY, "loopBack");
-        if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
-        // Ignore the result, because a repeated minus is always an operator, even before a number. The call is needed
-        // because it throws if no operand follows.
-        if (this.peek() === "-") this.isNegativeLiteral();
-      } while (this.peek() === "-");
-      const operand = this.parseMember(98, END);
-      return ops.length % 2 === 0 ? operand : this.buildCall(ops[0].offset, "-_", [operand]);
+      this.requireOperandAt(1);
+      return this.parseMember(86, END);
     } catch (error) {
       this.recoverFrom(error);
       return this.errorNode();
@@ -240,7 +255,8 @@ class CelParser extends PrimaryParser {
   private parseSelect(operand: Expr): Expr {
     const op = this.match(105, ".", OPT_FIELD);
     this.sync(107, OPT_FIELD);
-    const optional = this.peek() === "?" && this.match(106, "?", FIELD);
+    const optional = this.peek() === "?";
+    if (optional) this.match(106, "?", FIELD);
     const offset = this.token().offset;
     const field = this.parseFieldName(109, AFTER_MEMBER);
     if (field === undefined) this.reportError(offset, "unsupported ident kind");
@@ -252,7 +268,8 @@ class CelParser extends PrimaryParser {
   private parseIndex(target: Expr): Expr {
     const op = this.match(119, "[", OPT_EXPR);
     this.sync(121, OPT_EXPR);
-    const optional = this.peek() === "?" && this.match(120, "?", EXPR);
+    const optional = this.peek() === "?";
+    if (optional) this.match(120, "?", EXPR);
     const index = this.parseExpr(123, tokenSet("]"));
     this.match(124, "]", AFTER_MEMBER);
     return this.buildCall(op.offset, optional ? "_[?_]" : "_[_]", [target, index]);

@@ -32,6 +32,12 @@ export interface ArgumentStates {
 }
 const FUNCTION_ARGUMENTS: ArgumentStates = { sync: 141, close: 143, after: END };
 
+/** The grammar states of a name with an optional leading dot, and the tokens that may follow the name. */
+const NAME_STATES = {
+  ident: { sync: 132, dot: 131, identifier: 134, after: END },
+  call: { sync: 136, dot: 135, identifier: 138, after: OPENS_CALL },
+} as const;
+
 /** Reserved words, which the grammar accepts as identifiers but the parser rejects. */
 const RESERVED = new Set(
   "as break const continue else false for function if import in let loop package namespace null return true var void while".split(
@@ -87,14 +93,15 @@ export abstract class PrimaryParser extends Recovery {
       };
       this.rule("exprList", sync - 1, CLOSES_CALL, parseList, () => undefined);
     }
+
+    let call: Expr;
     try {
       this.match(close, ")", after);
     } finally {
-      this.lastCall = this.buildCall(open.offset, name, args, target);
+      call = this.buildCall(open.offset, name, args, target);
     }
-    return this.lastCall;
+    return call;
   }
-  private lastCall: Expr = { kind: "error", offset: 0 };
 
   protected parseFieldName(state: number, follow: TokenSet): string | undefined {
     return this.rule<string | undefined>(
@@ -143,29 +150,34 @@ export abstract class PrimaryParser extends Recovery {
       if (type === "{") return this.parseMap(setPartial);
       if (LITERAL.has(type)) return this.parseLiteral(183);
       const choice = this.predictAlternative();
-      const offset = this.token().offset;
-      const hasLeadingDot = type === ".";
-      if (choice === "message") return this.parseMessage(setPartial);
-      const [dotState, identState] = choice === "call" ? [135, 138] : [131, 134];
-      this.sync(dotState + 1, NAME);
-      if (hasLeadingDot) this.match(dotState, ".", tokenSet("IDENTIFIER"));
-      const name = this.match(identState, "IDENTIFIER", choice === "call" ? OPENS_CALL : END);
-      const text = (hasLeadingDot ? "." : "") + name.text;
-      const reservedWordError = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
-      if (choice === "ident")
-        return reservedWordError
-          ? this.reportError(offset, reservedWordError)
-          : { kind: "ident", offset: name.offset, name: text };
-      const open = this.match(139, "(", tokenSet(EXPR, ")"));
-      if (!reservedWordError) return this.parseArguments(open, text, FUNCTION_ARGUMENTS);
-      this.reportError(offset, reservedWordError);
-      return this.parseArguments(open, "", FUNCTION_ARGUMENTS);
+      return choice === "message" ? this.parseMessage(setPartial) : this.parseIdentOrCall(choice);
     } catch (error) {
       this.recoverFrom(error);
       return partial ?? this.errorNode();
     } finally {
       this.exitRule();
     }
+  }
+
+  private parseIdentOrCall(choice: "ident" | "call"): Expr {
+    const states = NAME_STATES[choice];
+    const offset = this.token().offset;
+    const hasLeadingDot = this.peek() === ".";
+    this.sync(states.sync, NAME);
+    if (hasLeadingDot) this.match(states.dot, ".", tokenSet("IDENTIFIER"));
+    const name = this.match(states.identifier, "IDENTIFIER", states.after);
+
+    const text = (hasLeadingDot ? "." : "") + name.text;
+    const reservedWordError = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
+    if (choice === "ident")
+      return reservedWordError
+        ? this.reportError(offset, reservedWordError)
+        : { kind: "ident", offset: name.offset, name: text };
+
+    const open = this.match(139, "(", tokenSet(EXPR, ")"));
+    if (!reservedWordError) return this.parseArguments(open, text, FUNCTION_ARGUMENTS);
+    this.reportError(offset, reservedWordError);
+    return this.parseArguments(open, "", FUNCTION_ARGUMENTS);
   }
 
   private parseList(setPartial: (expr: Expr) => void): Expr {
@@ -195,18 +207,19 @@ export abstract class PrimaryParser extends Recovery {
         },
         () => undefined,
       );
-    this.close(153, 152, 155, "]");
+    this.matchClosingBracket(153, 152, 155, "]");
     return { kind: "list", offset: open.offset, elements, optional };
   }
 
   /** Consumes an optional trailing comma and the closing bracket. */
-  private close(sync: number, commaState: number, state: number, bracket: "]" | "}"): void {
+  private matchClosingBracket(sync: number, commaState: number, state: number, bracket: "]" | "}"): void {
     this.sync(sync, tokenSet(",", bracket));
     if (this.peek() === ",") this.match(commaState, ",", tokenSet(bracket));
     this.match(state, bracket, END);
   }
 
-  private parseOptionalExpr(state: number, follow: TokenSet): [Expr, boolean] {
+  /** Parses an expression that may be preceded by `?`. */
+  private parseOptionalExpr(state: number, follow: TokenSet): [expr: Expr, isOptional: boolean] {
     let optional = false;
     const expr = this.rule(
       "optExpr",
@@ -214,7 +227,10 @@ export abstract class PrimaryParser extends Recovery {
       follow,
       () => {
         this.sync(238, OPT_EXPR);
-        if (this.peek() === "?") optional = this.match(237, "?", EXPR) !== undefined;
+        if (this.peek() === "?") {
+          this.match(237, "?", EXPR);
+          optional = true;
+        }
         return this.parseExpr(240, END);
       },
       this.errorNode,
@@ -248,11 +264,12 @@ export abstract class PrimaryParser extends Recovery {
         },
         () => undefined,
       );
-    this.close(161, 160, 163, "}");
+    this.matchClosingBracket(161, 160, 163, "}");
     return { kind: "map", offset: open.offset, entries };
   }
 
-  private parseMessage(setPartial: (expr: Expr) => void): Expr {
+  /** Parses the dotted type name of a message literal. */
+  private parseMessageName(): string {
     let name = "";
     this.sync(165, tokenSet(".", "IDENTIFIER"));
     if (this.peek() === ".") name += this.match(164, ".", tokenSet("IDENTIFIER")).text;
@@ -263,24 +280,39 @@ export abstract class PrimaryParser extends Recovery {
       name += this.match(169, "IDENTIFIER", tokenSet(".", "{")).text;
       this.sync(174, tokenSet(".", "{"), "loopBack");
     }
+    return name;
+  }
+
+  /** Parses a field name that may be preceded by `?`. `key` is undefined after a syntax error. */
+  private parseOptionalField(state: number): { key: string | undefined; optional: boolean } {
+    let optional = false;
+    const key = this.rule<string | undefined>(
+      "optField",
+      state,
+      tokenSet(":"),
+      () => {
+        this.sync(216, OPT_FIELD);
+        if (this.peek() === "?") {
+          this.match(215, "?", FIELD);
+          optional = true;
+        }
+        return this.parseFieldName(218, END);
+      },
+      () => undefined,
+    );
+    return { key, optional };
+  }
+
+  private parseMessage(setPartial: (expr: Expr) => void): Expr {
+    const name = this.parseMessageName();
     const open = this.match(175, "{", tokenSet(OPT_FIELD, ",", "}"));
     setPartial({ kind: "struct", offset: open.offset, name, fields: [] });
     this.sync(177, tokenSet(OPT_FIELD, ",", "}"));
+
     const fields: FieldEntry[] = [];
     const start = this.token().offset;
     const parseField = (state: number): void => {
-      let optional = false;
-      const key = this.rule<string | undefined>(
-        "optField",
-        state,
-        tokenSet(":"),
-        () => {
-          this.sync(216, OPT_FIELD);
-          if (this.peek() === "?") optional = this.match(215, "?", FIELD) !== undefined;
-          return this.parseFieldName(218, END);
-        },
-        () => undefined,
-      );
+      const { key, optional } = this.parseOptionalField(state);
       const colon = this.match(state + 1, ":", EXPR);
       const value = this.parseExpr(state + 2, COMMA_OR_END);
       if (key === undefined) this.reportError(start, "unsupported ident kind");
@@ -302,7 +334,7 @@ export abstract class PrimaryParser extends Recovery {
         },
         () => undefined,
       );
-    this.close(180, 179, 182, "}");
+    this.matchClosingBracket(180, 179, 182, "}");
     return { kind: "struct", offset: open.offset, name, fields };
   }
 
@@ -324,17 +356,25 @@ export abstract class PrimaryParser extends Recovery {
     );
   }
 
+  private buildIntegerLiteral(offset: number, type: "int" | "uint", digits: string, negative: boolean): Expr {
+    const value = parseIntegerLiteral(digits, negative, type === "uint");
+    if (value === undefined) return this.reportError(offset, `invalid ${type} literal`);
+    return { kind: "literal", offset, type, value };
+  }
+
+  private buildTextLiteral(offset: number, type: "string" | "bytes", quotedText: string): Expr {
+    const result = decodeTextLiteral(quotedText, type === "bytes");
+    if ("error" in result) return this.reportError(offset, result.error);
+    return { kind: "literal", offset, type, value: result.value };
+  }
+
   private buildLiteral(offset: number, type: CelTokenKind, text: string, negative: boolean): Expr {
     switch (type) {
       case "NUM_INT":
-      case "NUM_UINT": {
-        const unsigned = type === "NUM_UINT";
-        const name = unsigned ? "uint" : "int";
-        const value = parseIntegerLiteral(unsigned ? text.slice(0, -1) : text, negative, unsigned);
-        return value === undefined
-          ? this.reportError(offset, `invalid ${name} literal`)
-          : { kind: "literal", offset, type: name, value };
-      }
+        return this.buildIntegerLiteral(offset, "int", text, negative);
+      case "NUM_UINT":
+        // Drop the suffix `u`.
+        return this.buildIntegerLiteral(offset, "uint", text.slice(0, -1), negative);
       case "NUM_FLOAT": {
         const value = negative ? -Number(text) : Number(text);
         return Number.isFinite(value)
@@ -342,12 +382,10 @@ export abstract class PrimaryParser extends Recovery {
           : this.reportError(offset, "invalid double literal");
       }
       case "STRING":
-      case "BYTES": {
-        const bytes = type === "BYTES";
-        const result = decodeTextLiteral(bytes ? text.slice(1) : text, bytes);
-        if ("error" in result) return this.reportError(offset, result.error);
-        return { kind: "literal", offset, type: bytes ? "bytes" : "string", value: result.value };
-      }
+        return this.buildTextLiteral(offset, "string", text);
+      case "BYTES":
+        // Drop the prefix `b`.
+        return this.buildTextLiteral(offset, "bytes", text.slice(1));
       case "null":
         return { kind: "literal", offset, type: "null", value: null };
       default:

@@ -52,6 +52,38 @@ const isEquivalent = (a: CelType, b: CelType): boolean =>
   (a.kind === "param" || a.name === b.name) &&
   a.params.every((type, i) => isEquivalent(type, b.params[i]));
 
+const reportMismatch = (source: CelSource, expr: Expr, expected: CelType, actual: CelType): void =>
+  source.report(expr.offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+
+/** Returns the type of a list element or map value. An optional element (`?x`) has the type of its content. */
+function elementType(checker: Checker, element: Expr, isOptional: boolean): CelType {
+  const type = checker.typeOf(element);
+  if (!isOptional) return type;
+  const [contentType] = unwrapOptional(type);
+  return contentType;
+}
+
+/** Reports the first element whose type differs from that of the list's first element. */
+function validateListTypes(list: Expr & { kind: "list" }, checker: Checker, source: CelSource): void {
+  const types = list.elements.map((element, i) => elementType(checker, element, list.optional.has(i)));
+  const mismatchIndex = types.findIndex((type) => !isEquivalent(types[0], type));
+  if (mismatchIndex > 0) reportMismatch(source, list.elements[mismatchIndex], types[0], types[mismatchIndex]);
+}
+
+/** Reports every key and value whose type differs from that in the map's first entry. */
+function validateMapTypes(map: Expr & { kind: "map" }, checker: Checker, source: CelSource): void {
+  const [first, ...rest] = map.entries;
+  if (!first) return;
+  const firstKeyType = checker.typeOf(first.key);
+  const firstValueType = elementType(checker, first.value, first.optional);
+  for (const { key, value, optional } of rest) {
+    const keyType = checker.typeOf(key);
+    if (!isEquivalent(firstKeyType, keyType)) reportMismatch(source, key, firstKeyType, keyType);
+    const valueType = elementType(checker, value, optional);
+    if (!isEquivalent(firstValueType, valueType)) reportMismatch(source, value, firstValueType, valueType);
+  }
+}
+
 /** Reports invalid durations, timestamps, patterns and format strings, and lists or maps with mixed types. */
 export function validateLiterals(root: Expr, checker: Checker, source: CelSource): void {
   const visits = listNodes(root);
@@ -62,30 +94,15 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
   check("duration", (arg) => isValidConversion("duration", arg));
   check("timestamp", (arg) => isValidConversion("timestamp", arg));
   check("matches", (arg) => regExpError(String(arg.value)) === undefined);
-  const reportMismatch = (expr: Expr, expected: CelType, actual: CelType): void =>
-    source.report(expr.offset, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);
+
   // Only the arguments of `format` may mix types.
   const outsideFormatCalls = visits.filter(([, isInFormatCall]) => !isInFormatCall);
   for (const [expr] of outsideFormatCalls) {
-    if (expr.kind !== "list") continue;
-    const types = expr.elements.map((element, i) =>
-      expr.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element),
-    );
-    const mismatchIndex = types.findIndex((type) => !isEquivalent(types[0], type));
-    if (mismatchIndex > 0) reportMismatch(expr.elements[mismatchIndex], types[0], types[mismatchIndex]);
+    if (expr.kind === "list") validateListTypes(expr, checker, source);
   }
   for (const [expr] of outsideFormatCalls) {
-    const [first, ...rest] = expr.kind === "map" ? expr.entries : [];
-    if (!first) continue;
-    const getValueType = (entry: typeof first): CelType =>
-      entry.optional ? unwrapOptional(checker.typeOf(entry.value))[0] : checker.typeOf(entry.value);
-    const keyType = checker.typeOf(first.key);
-    const valueType = getValueType(first);
-    for (const entry of rest) {
-      if (!isEquivalent(keyType, checker.typeOf(entry.key)))
-        reportMismatch(entry.key, keyType, checker.typeOf(entry.key));
-      if (!isEquivalent(valueType, getValueType(entry))) reportMismatch(entry.value, valueType, getValueType(entry));
-    }
+    if (expr.kind === "map") validateMapTypes(expr, checker, source);
   }
+
   for (const [expr] of visits) validateFormat(expr, checker, source);
 }

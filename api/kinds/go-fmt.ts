@@ -3,6 +3,7 @@
 import { NumberText, RawText } from "../machinery/exact.js";
 import { type FieldError, quote } from "../machinery/field.js";
 
+/** `RawText` and `NumberText` hold JSON values as their source text, and do not count as maps. */
 const isMap = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" &&
   value !== null &&
@@ -39,10 +40,9 @@ export function goPlain(value: unknown): string {
   if (value === null || value === undefined) return "<nil>";
   if (Array.isArray(value)) return `[${value.map(goPlain).join(" ")}]`;
   if (isMap(value)) {
-    return `map[${Object.keys(value)
-      .sort()
-      .map((k) => `${k}:${goPlain(value[k])}`)
-      .join(" ")}]`;
+    const keys = Object.keys(value).sort();
+    const entries = keys.map((key) => `${key}:${goPlain(value[key])}`);
+    return `map[${entries.join(" ")}]`;
   }
   return goScalar(value);
 }
@@ -52,10 +52,9 @@ export function goSyntax(value: unknown): string {
   if (value === null || value === undefined) return "interface {}(nil)";
   if (Array.isArray(value)) return `[]interface {}{${value.map(goSyntax).join(", ")}}`;
   if (isMap(value)) {
-    return `map[string]interface {}{${Object.keys(value)
-      .sort()
-      .map((k) => `${quote(k)}:${goSyntax(value[k])}`)
-      .join(", ")}}`;
+    const keys = Object.keys(value).sort();
+    const entries = keys.map((key) => `${quote(key)}:${goSyntax(value[key])}`);
+    return `map[string]interface {}{${entries.join(", ")}}`;
   }
   return typeof value === "string" ? quote(value) : goScalar(value);
 }
@@ -81,33 +80,39 @@ export function jsonKind(value: unknown): string {
 /** A JSON object: not null, not an array. */
 export const isObject = isMap;
 
+/** Whether both values are held as source text of the same kind, and that text is equal. */
+function haveSameSourceText(a: unknown, b: unknown): boolean {
+  if (a instanceof RawText) return b instanceof RawText && a.text === b.text;
+  return a instanceof NumberText && b instanceof NumberText && a.text === b.text;
+}
+
+function countDefinedKeys(object: Record<string, unknown>): number {
+  let count = 0;
+  for (const key in object) {
+    if (object[key] !== undefined) count++;
+  }
+  return count;
+}
+
 /** Structural equality of JSON values; a key whose value is undefined counts as absent. */
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
   if (Array.isArray(a)) {
     if (!Array.isArray(b) || a.length !== b.length) return false;
     for (let i = 0; i < a.length; i++) if (!sameJson(a[i], b[i])) return false;
     return true;
   }
-  if (Array.isArray(b)) return false;
-  if (a instanceof RawText || b instanceof RawText)
-    return a instanceof RawText && b instanceof RawText && a.text === b.text;
-  if (a instanceof NumberText || b instanceof NumberText)
-    return a instanceof NumberText && b instanceof NumberText && a.text === b.text;
-  const left = a as Record<string, unknown>;
-  const right = b as Record<string, unknown>;
-  let count = 0;
-  for (const key in left) {
-    const leftValue = left[key];
-    if (leftValue === undefined) continue;
-    const rightValue = right[key];
-    if (rightValue === undefined || !sameJson(leftValue, rightValue)) return false;
-    count++;
+  if (!isMap(a) || !isMap(b)) return haveSameSourceText(a, b);
+
+  let matchedKeyCount = 0;
+  for (const key in a) {
+    const value = a[key];
+    if (value === undefined) continue;
+    if (!sameJson(value, b[key])) return false;
+    matchedKeyCount++;
   }
-  // Every key of `left` has matched, so the objects are equal if `right` has the same number of keys.
-  for (const k in right) if (right[k] !== undefined) count--;
-  return count === 0;
+  // Every key of `a` has matched, so the objects are equal if `b` has the same number of keys.
+  return matchedKeyCount === countDefinedKeys(b);
 }
 
 /** Joins field errors into one message. Source: field.ErrorList ToAggregate. */

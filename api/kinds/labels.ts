@@ -59,6 +59,7 @@ function matchesRequirement(requirement: LabelRequirement, labels: OptionalLabel
     case "!":
       return value === undefined;
     default: {
+      // The remaining operators, "gt" and "lt", compare integers.
       const left = value === undefined ? undefined : parseInt64(value);
       const right = requirement.values.length === 1 ? parseInt64(requirement.values[0]) : undefined;
       if (left === undefined || right === undefined) return false;
@@ -78,8 +79,13 @@ function requirementText(requirement: LabelRequirement): string {
   return `${requirement.key}${requirement.operator}${values}`;
 }
 
+function byKey(a: LabelRequirement, b: LabelRequirement): number {
+  if (a.key < b.key) return -1;
+  return a.key > b.key ? 1 : 0;
+}
+
 function createSelector(requirements: readonly LabelRequirement[], matchesNothing = false): Selector {
-  const sorted = [...requirements].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
+  const sorted = [...requirements].sort(byKey);
   return {
     requirements: sorted,
     empty: sorted.length === 0 && !matchesNothing,
@@ -90,34 +96,55 @@ function createSelector(requirements: readonly LabelRequirement[], matchesNothin
 }
 
 const EVERYTHING = createSelector([]);
-const NOTHING = createSelector([], true);
+const NOTHING = createSelector([], /* matchesNothing */ true);
 
 const keyError = (path: string, key: string): FieldError | undefined => {
   const errors = isQualifiedName(key);
   return errors.length > 0 ? invalid(path, key, errors.join("; ")) : undefined;
 };
 
+function validateComparisonValues(values: readonly string[]): FieldError[] {
+  const errors: FieldError[] = [];
+  if (values.length !== 1)
+    errors.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
+  for (const [i, value] of values.entries()) {
+    if (parseInt64(value) === undefined)
+      errors.push(invalid(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
+  }
+  return errors;
+}
+
+function validateValuesForOperator(operator: SelectorOperator, values: readonly string[]): FieldError[] {
+  switch (operator) {
+    case "in":
+    case "notin":
+      return values.length === 0
+        ? [invalid("values", values, "for 'in', 'notin' operators, values set can't be empty")]
+        : [];
+    case "exists":
+    case "!":
+      return values.length > 0
+        ? [invalid("values", values, "values set must be empty for exists and does not exist")]
+        : [];
+    case "gt":
+    case "lt":
+      return validateComparisonValues(values);
+    case "=":
+    case "==":
+    case "!=":
+      return values.length === 1
+        ? []
+        : [invalid("values", values, "exact-match compatibility requires one single value")];
+    default:
+      return [notSupported("operator", operator, [...BINARY_OPERATORS, "exists", "!"])];
+  }
+}
+
 /** Validates a requirement as labels.NewRequirement does; throws the aggregated errors. */
 function newRequirement(key: string, operator: SelectorOperator, values: readonly string[]): LabelRequirement {
-  const errors: FieldError[] = [];
+  const errors = validateValuesForOperator(operator, values);
   const keyProblem = keyError("key", key);
-  if (keyProblem) errors.push(keyProblem);
-  if (operator === "in" || operator === "notin") {
-    if (values.length === 0)
-      errors.push(invalid("values", values, "for 'in', 'notin' operators, values set can't be empty"));
-  } else if (operator === "exists" || operator === "!") {
-    if (values.length > 0)
-      errors.push(invalid("values", values, "values set must be empty for exists and does not exist"));
-  } else if (operator === "gt" || operator === "lt") {
-    if (values.length !== 1)
-      errors.push(invalid("values", values, "for 'Gt', 'Lt' operators, exactly one value is required"));
-    for (const [i, value] of values.entries())
-      if (parseInt64(value) === undefined)
-        errors.push(invalid(`values[${i}]`, value, "for 'Gt', 'Lt' operators, the value must be an integer"));
-  } else if (operator === "=" || operator === "==" || operator === "!=") {
-    if (values.length !== 1)
-      errors.push(invalid("values", values, "exact-match compatibility requires one single value"));
-  } else errors.push(notSupported("operator", operator, [...BINARY_OPERATORS, "exists", "!"]));
+  if (keyProblem) errors.unshift(keyProblem);
   for (const [i, value] of values.entries()) {
     const messages = isValidLabelValue(value);
     if (messages.length > 0) errors.push(invalid(`values[${i}][${key}]`, value, messages.join("; ")));
@@ -126,21 +153,7 @@ function newRequirement(key: string, operator: SelectorOperator, values: readonl
   return { key, operator, values };
 }
 
-type SelectorToken =
-  | "end"
-  | "error"
-  | "identifier"
-  | ")"
-  | "("
-  | ","
-  | "!"
-  | "=="
-  | "="
-  | ">"
-  | "<"
-  | "!="
-  | "in"
-  | "notin";
+type SelectorToken = "end" | "identifier" | ")" | "(" | "," | "!" | "==" | "=" | ">" | "<" | "!=" | "in" | "notin";
 interface ScannedItem {
   readonly token: SelectorToken;
   readonly literal: string;
@@ -149,6 +162,19 @@ interface ScannedItem {
 const SYMBOLS = new Set(["=", "!", "(", ")", ",", ">", "<"]);
 const FIXED_TOKENS = new Set<string>([")", ",", "!", "==", "=", ">", "in", "<", "!=", "notin", "("]);
 const isSpace = (char: string | undefined): boolean => char === " " || char === "\t" || char === "\r" || char === "\n";
+
+/** Reads the longest operator at `start`. Every symbol is also a token on its own. */
+function readOperator(text: string, start: number): string {
+  const twoSymbols = text.slice(start, start + 2);
+  return FIXED_TOKENS.has(twoSymbols) ? twoSymbols : text[start];
+}
+
+/** Reads up to the next symbol or space. */
+function readWord(text: string, start: number): string {
+  let end = start;
+  while (end < text.length && !SYMBOLS.has(text[end]) && !isSpace(text[end])) end++;
+  return text.slice(start, end);
+}
 
 function scan(text: string): ScannedItem[] {
   const items: ScannedItem[] = [];
@@ -160,27 +186,13 @@ function scan(text: string): ScannedItem[] {
       items.push({ token: "end", literal: "" });
       return items;
     }
-    let literal = "";
-    if (!SYMBOLS.has(char)) {
-      while (index < text.length && !SYMBOLS.has(text[index]) && !isSpace(text[index])) literal += text[index++];
-      items.push({ token: FIXED_TOKENS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
-      continue;
-    }
-    // Match the longest operator. For an unknown operator, the error quotes the entire run of symbols.
-    let longestOperator = "";
-    while (index < text.length && SYMBOLS.has(text[index])) {
-      literal += text[index];
-      if (FIXED_TOKENS.has(literal)) longestOperator = literal;
-      else if (longestOperator) break;
-      index++;
-    }
-    items.push(
-      longestOperator
-        ? { token: longestOperator as SelectorToken, literal: longestOperator }
-        : { token: "error", literal: `error expected: keyword found '${literal}'` },
-    );
+    const literal = SYMBOLS.has(char) ? readOperator(text, index) : readWord(text, index);
+    items.push({ token: FIXED_TOKENS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
+    index += literal.length;
   }
 }
+
+const startsRequirement = ({ token }: ScannedItem): boolean => token === "identifier" || token === "!";
 
 class SelectorParser {
   private position = 0;
@@ -191,24 +203,25 @@ class SelectorParser {
   }
 
   parse(): LabelRequirement[] {
+    const first = this.lookahead();
+    if (first.token === "end") return [];
+    if (!startsRequirement(first))
+      throw new SelectorError(`found '${first.literal}', expected: !, identifier, or 'end of string'`);
+
     const requirements: LabelRequirement[] = [];
     for (;;) {
-      const item = this.lookahead();
-      if (item.token === "end") return requirements;
-      if (item.token !== "identifier" && item.token !== "!")
-        throw new SelectorError(`found '${item.literal}', expected: !, identifier, or 'end of string'`);
       try {
         requirements.push(this.parseRequirement());
       } catch (err) {
         throw err instanceof SelectorError ? new SelectorError(`unable to parse requirement: ${err.message}`) : err;
       }
+
       const separator = this.consume();
       if (separator.token === "end") return requirements;
       if (separator.token !== ",")
         throw new SelectorError(`found '${separator.literal}', expected: ',' or 'end of string'`);
       const next = this.lookahead();
-      if (next.token !== "identifier" && next.token !== "!")
-        throw new SelectorError(`found '${next.literal}', expected: identifier after ','`);
+      if (!startsRequirement(next)) throw new SelectorError(`found '${next.literal}', expected: identifier after ','`);
     }
   }
 
@@ -236,6 +249,7 @@ class SelectorParser {
     const key = item.literal;
     const keyProblem = keyError("<nil>", key);
     if (keyProblem) throw new SelectorError(`${keyProblem.field}: ${keyProblem.message}`);
+
     const next = this.lookahead().token;
     if (negated) return newRequirement(key, "!", []);
     if (next === "end" || next === ",") return newRequirement(key, "exists", []);
@@ -245,7 +259,7 @@ class SelectorParser {
   }
 
   private parseOperator(): SelectorOperator {
-    const item = this.consume(true);
+    const item = this.consume(/* expectsOperator */ true);
     switch (item.token) {
       case "in":
       case "notin":
@@ -283,18 +297,16 @@ class SelectorParser {
   private parseIdentifiers(): string[] {
     const result: string[] = [];
     for (;;) {
-      const item = this.consume();
-      if (item.token === "identifier") {
-        result.push(item.literal);
-        const next = this.lookahead();
-        if (next.token === ")") return result;
-        if (next.token !== ",") throw new SelectorError(`found '${next.literal}', expected: ',' or ')'`);
-      } else if (item.token === ",") {
-        if (result.length === 0) result.push("");
-        const next = this.lookahead();
-        if (next.token === ")" || next.token === ",") result.push("");
-        if (next.token === ")") return result;
-      } else throw new SelectorError(`found '${item.literal}', expected: ',', or identifier`);
+      // Each round reads one value, which may be omitted, and the comma after it.
+      const item = this.lookahead();
+      if (item.token === "identifier") result.push(this.consume().literal);
+      else if (item.token === "," || item.token === ")") result.push("");
+      else throw new SelectorError(`found '${item.literal}', expected: ',', or identifier`);
+
+      const next = this.lookahead();
+      if (next.token === ")") return result;
+      if (next.token !== ",") throw new SelectorError(`found '${next.literal}', expected: ',' or ')'`);
+      this.consume();
     }
   }
 
@@ -378,7 +390,10 @@ export function formatLabelSelector(selector: LabelSelector | null | undefined):
   }
 }
 
-/** Whether `labels` has every pair of `set`, such as a Service's selector. Unlike `selectorFromSet`, it allocates nothing. */
+/**
+ * Whether `labels` has every pair of `set`, such as a Service's selector. Unlike `selectorFromSet`, it allocates
+ * nothing.
+ */
 export function matchesLabelSet(set: OptionalLabels, labels: OptionalLabels): boolean {
   for (const key in set) if (labels?.[key] !== set[key]) return false;
   return true;

@@ -5,14 +5,17 @@
  * other.
  */
 function distance(a: string, b: string): number {
-  let rowBeforeLast = [] as number[];
+  let rowBeforeLast: number[] = [];
   let lastRow = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {
     // `row[j]` is the distance between the first i letters of `a` and the first j letters of `b`.
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const same = a[i - 1] === b[j - 1];
-      row[j] = Math.min(lastRow[j] + 1, row[j - 1] + 1, lastRow[j - 1] + (same ? 0 : 1));
+      const afterRemoval = lastRow[j] + 1;
+      const afterAddition = row[j - 1] + 1;
+      const afterChange = lastRow[j - 1] + (same ? 0 : 1);
+      row[j] = Math.min(afterRemoval, afterAddition, afterChange);
       // Swapping two adjacent letters counts as one edit.
       if (!same && i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1])
         row[j] = Math.min(row[j], rowBeforeLast[j - 2] + 1);
@@ -36,6 +39,7 @@ export function nearest(
   let best: string | undefined;
   let bestDistance = maxDistance + 1;
   for (const candidate of words) {
+    // The distance is at least the difference in length.
     if (Math.abs(candidate.length - word.length) >= bestDistance || candidate.length > MAX_WORD_LENGTH) continue;
     const edits = distance(lowerCase, candidate.toLowerCase());
     if (edits < bestDistance) [best, bestDistance] = [candidate, edits];
@@ -43,12 +47,17 @@ export function nearest(
   return best;
 }
 
+function maxTypoDistance({ length }: string): number {
+  if (length < 4) return 0;
+  return length < 12 ? 1 : 2;
+}
+
 /**
  * Returns the known word of which `word` is probably a typo. Stricter than `nearest`, because an unknown word may be
  * valid: `routes` is not a typo of `roles`.
  */
 export const correctTypo = (word: string, words: Iterable<string>): string | undefined =>
-  nearest(word, words, word.length < 4 ? 0 : word.length < 12 ? 1 : 2);
+  nearest(word, words, maxTypoDistance(word));
 
 /** Returns a suggestion such as ` Did you mean "pods"?`, or "" if no word is similar. */
 export function didYouMean(word: string, words: Iterable<string>): string {

@@ -23,6 +23,7 @@ export function selectContext(
   if (!name && contexts.size + clusters.size + users.size === 0)
     throw invalidConfigError(["no configuration has been provided"]);
   if (!name) throw new KubeconfigError("no current context; choose one with `kubectl config use-context`");
+
   const context = contexts.get(name);
   if (!context)
     throw requestedName
@@ -31,6 +32,7 @@ export function selectContext(
   const cluster = clusters.get(context.cluster);
   if (!cluster) throw invalidConfigError([`cluster "${context.cluster}" was not found for context "${name}"`]);
   const user = users.get(context.user);
+
   const problems = [
     ...(user ? validateAuthInfo(context.user, user) : []),
     ...validateClusterInfo(context.cluster, cluster),
@@ -46,19 +48,18 @@ const PROXY_SCHEMES = ["http:", "https:", "socks5:"];
 
 function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[] {
   const { server, "proxy-url": proxy, "certificate-authority": file, "certificate-authority-data": data } = cluster;
-  return [
-    ...(server ? [] : [`no server found for cluster "${name}"`]),
-    ...(proxy
-      ? validateProxyUrl(proxy).map((error) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${error}`)
-      : []),
-    // Setting both is an error, as in client-go, even though its message says that one overrides the other.
-    ...(file && data.length > 0
-      ? [
-          `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,
-        ]
-      : []),
-    ...validateReadable("certificate-authority", file, name),
-  ];
+  const problems: string[] = [];
+  if (!server) problems.push(`no server found for cluster "${name}"`);
+  if (proxy) {
+    for (const error of validateProxyUrl(proxy))
+      problems.push(`invalid 'proxy-url' "${proxy}" for cluster "${name}": ${error}`);
+  }
+  // Setting both is an error, as in client-go, even though its message says that one overrides the other.
+  if (file && data.length > 0)
+    problems.push(
+      `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,
+    );
+  return [...problems, ...validateReadable("certificate-authority", file, name)];
 }
 
 function validateProxyUrl(url: string): string[] {
@@ -69,39 +70,42 @@ function validateProxyUrl(url: string): string[] {
     : [`unsupported scheme "${protocol.slice(0, -1)}", must be http, https, or socks5`];
 }
 
-function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
+function validateClientCertificate(name: string, user: KubeconfigUser): string[] {
   const {
     "client-certificate": cert,
     "client-certificate-data": certData,
     "client-key": key,
     "client-key-data": keyData,
   } = user;
+  if (!cert && certData.length === 0) return [];
+
+  const problems: string[] = [];
+  if (cert && certData.length > 0)
+    problems.push(`client-cert-data and client-cert are both specified for ${name}. client-cert-data will override.`);
+  if (key && keyData.length > 0)
+    problems.push(`client-key-data and client-key are both specified for ${name}; client-key-data will override`);
+  if (!key && keyData.length === 0)
+    problems.push(
+      `client-key-data or client-key must be specified for ${name} to use the clientCert authentication method.`,
+    );
+  return [...problems, ...validateReadable("client-cert", cert, name), ...validateReadable("client-key", key, name)];
+}
+
+function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
+  const execProblems = user.exec ? validateExecConfig(name, user.exec, user["auth-provider"] !== undefined) : [];
+  const problems = [...validateClientCertificate(name, user), ...execProblems];
+
   const authMethods = [...(user.token ? ["token"] : []), ...(user.username || user.password ? ["basicAuth"] : [])];
+  if (authMethods.length > 1)
+    problems.push(
+      `more than one authentication method found for ${name}; found [${authMethods.join(" ")}], only one is allowed`,
+    );
+
   const hasImpersonationFields =
     user["as-uid"] !== "" || user["as-groups"].length > 0 || Object.keys(user["as-user-extra"]).length > 0;
-  const certProblems = [
-    ...(cert && certData.length > 0
-      ? [`client-cert-data and client-cert are both specified for ${name}. client-cert-data will override.`]
-      : []),
-    ...(key && keyData.length > 0
-      ? [`client-key-data and client-key are both specified for ${name}; client-key-data will override`]
-      : []),
-    ...(key || keyData.length > 0
-      ? []
-      : [`client-key-data or client-key must be specified for ${name} to use the clientCert authentication method.`]),
-    ...validateReadable("client-cert", cert, name),
-    ...validateReadable("client-key", key, name),
-  ];
-  return [
-    ...(cert || certData.length > 0 ? certProblems : []),
-    ...(user.exec ? validateExecConfig(name, user.exec, user["auth-provider"] !== undefined) : []),
-    ...(authMethods.length > 1
-      ? [`more than one authentication method found for ${name}; found [${authMethods.join(" ")}], only one is allowed`]
-      : []),
-    ...(hasImpersonationFields && !user.as
-      ? [`requesting uid, groups or user-extra for ${name} without impersonating a user`]
-      : []),
-  ];
+  if (hasImpersonationFields && !user.as)
+    problems.push(`requesting uid, groups or user-extra for ${name} without impersonating a user`);
+  return problems;
 }
 
 const INTERACTIVE_MODES = ["Never", "IfAvailable", "Always"];
@@ -127,14 +131,19 @@ function validateExecConfig(name: string, exec: ExecConfig, hasProvider: boolean
   ];
 }
 
+/** Words a file system error as Go does. */
+function describeOpenError({ code, message }: NodeJS.ErrnoException): string {
+  if (code === "ENOENT") return "no such file or directory";
+  return code === "EACCES" ? "permission denied" : message;
+}
+
 function validateReadable(description: string, file: string, name: string): string[] {
   if (!file) return [];
   try {
     accessSync(file, constants.R_OK);
     return [];
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const reason = code === "ENOENT" ? "no such file or directory" : code === "EACCES" ? "permission denied" : message;
+    const reason = describeOpenError(error as NodeJS.ErrnoException);
     return [`unable to read ${description} ${file} for ${name} due to open ${file}: ${reason}`];
   }
 }

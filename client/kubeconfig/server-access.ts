@@ -14,10 +14,12 @@ export interface ServerAccess {
   /** The server's URL: `https://host:port`, with an optional path prefix for all requests. */
   readonly url: string;
   readonly ca?: string | Buffer;
+  /** Whether to skip the verification of the server's certificate. */
   readonly insecure?: boolean;
   readonly token?: string;
   /** A token file, which is reloaded periodically. `token` is the fallback if it cannot be read. */
   readonly tokenFile?: string;
+  /** The credentials for HTTP basic authentication. */
   readonly login?: { readonly username: string; readonly password: string };
   readonly cert?: string | Buffer;
   readonly key?: string | Buffer;
@@ -65,6 +67,7 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
   };
   // Omit the credentials for plain HTTP, because others could read them in transit.
   if (url.startsWith("http:")) return access;
+
   const ca = await dataOrFile(cluster["certificate-authority-data"], cluster["certificate-authority"]);
   const insecure = cluster["insecure-skip-tls-verify"];
   if (ca && insecure)
@@ -78,9 +81,10 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
  * rest/url_utils.go DefaultServerURL.
  */
 function parseServerUrl(server: string): string {
-  const fullUrl = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
+  const hasScheme = /^[a-z][a-z0-9+.-]*:\/\//i.test(server);
+  const fullUrl = hasScheme ? server : `http://${server}`;
   const { protocol, host, pathname, username } = URL.canParse(fullUrl) ? new URL(fullUrl) : ({} as Partial<URL>);
-  if (!host || (fullUrl !== server && pathname !== "/"))
+  if (!host || (!hasScheme && pathname !== "/"))
     throw new KubeconfigError(`host must be a URL or a host:port pair: "${server}"`);
   if (protocol !== "https:" && protocol !== "http:")
     throw new KubeconfigError(`unsupported protocol scheme "${protocol?.slice(0, -1)}" of the server ${server}`);
@@ -96,6 +100,16 @@ const dataOrFile = async (data: Buffer, file: string): Promise<Buffer | undefine
   return file ? readFile(file) : undefined;
 };
 
+async function loadClientCertificate(
+  user: KubeconfigUser,
+): Promise<Pick<ServerAccess, "cert" | "key" | "certificateFiles">> {
+  const cert = await dataOrFile(user["client-certificate-data"], user["client-certificate"]);
+  const key = cert && (await dataOrFile(user["client-key-data"], user["client-key"]));
+  const { "client-certificate": certFile, "client-key": keyFile } = user;
+  const certificateFiles = certFile && keyFile ? { cert: certFile, key: keyFile } : undefined;
+  return { cert, key, certificateFiles };
+}
+
 async function loadUserCredentials(
   user: KubeconfigUser,
   cluster: KubeconfigCluster,
@@ -103,16 +117,14 @@ async function loadUserCredentials(
 ): Promise<Partial<ServerAccess>> {
   const { tokenFile, username, password, "auth-provider": provider } = user;
   if (provider) throw new KubeconfigError(`no Auth Provider found for name "${provider.name}"`);
+
   const token = user.token || (tokenFile && (await readFile(tokenFile, "utf8")).trim());
   if (tokenFile && !token) throw new KubeconfigError(`read empty token from file "${tokenFile}"`);
   const login = username || password ? { username, password } : undefined;
   if (token && login) throw new KubeconfigError("username/password or bearer token may be set, but not both");
-  const cert = await dataOrFile(user["client-certificate-data"], user["client-certificate"]);
-  const key = cert && (await dataOrFile(user["client-key-data"], user["client-key"]));
-  const { "client-certificate": certFile, "client-key": keyFile } = user;
-  const certificateFiles = certFile && keyFile ? { cert: certFile, key: keyFile } : undefined;
+
+  const { cert, key, certificateFiles } = await loadClientCertificate(user);
   const plugin = user.exec && execPlugin(user.exec, cluster, ca);
-  // the exec plugin is used only if there are no other credentials
   return {
     token: token || undefined,
     tokenFile: tokenFile || undefined,
@@ -120,6 +132,7 @@ async function loadUserCredentials(
     cert,
     key,
     certificateFiles,
+    // The exec plugin is used only if there are no other credentials.
     plugin: token || login || cert ? undefined : plugin,
   };
 }

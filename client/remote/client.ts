@@ -83,6 +83,7 @@ interface RemoteCall {
   readonly name?: string;
   readonly subresource?: string;
   readonly body?: unknown;
+  /** The media type of the body. */
   readonly type?: string;
   readonly options?: WriteOptions & { readonly force?: boolean };
 }
@@ -164,29 +165,32 @@ class RemoteResourceClient implements ResourceClient {
 
   async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
     validateResourceName(name);
+    return this.withObjectLock(namespace, name, () => this.modifyWithRetries(namespace, name, change, options));
+  }
+
+  /** Applies `change` and writes the result. After a conflict, reads the object again and starts over. */
+  private async modifyWithRetries(
+    ...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>
+  ): Promise<ApiObject> {
     const { subresource = "" } = options;
-    return this.withObjectLock(namespace, name, async () => {
-      let current = this.shared.informers?.cached(this.ref, namespace, name) ?? (await this.get(namespace, name));
-      for (let tries = 1; ; tries++) {
-        const next = change(current);
-        if (!next || sameJson(next, current)) return current;
-        // Pin the resourceVersion, so that the update replaces only the version that `change` saw.
-        const { resourceVersion } = current.metadata;
-        try {
-          return await this.put(
-            namespace,
-            { ...next, metadata: { ...next.metadata, name, resourceVersion } },
-            subresource,
-            options,
-          );
-        } catch (error) {
-          if (!isConflict(error) || tries === CONFLICT_ATTEMPTS) throw error;
-        }
-        // Retry the first conflict without a pause, because it usually only means that the informer's copy was stale.
-        if (tries > 1) await this.shared.pause(CONFLICT_DELAY_MS);
-        current = await this.get(namespace, name);
+    let current = this.shared.informers?.cached(this.ref, namespace, name) ?? (await this.get(namespace, name));
+    for (let tries = 1; ; tries++) {
+      const next = change(current);
+      if (!next || sameJson(next, current)) return current;
+
+      // Pin the resourceVersion, so that the update replaces only the version that `change` saw.
+      const { resourceVersion } = current.metadata;
+      const pinned = { ...next, metadata: { ...next.metadata, name, resourceVersion } };
+      try {
+        return await this.put(namespace, pinned, subresource, options);
+      } catch (error) {
+        if (!isConflict(error) || tries === CONFLICT_ATTEMPTS) throw error;
       }
-    });
+
+      // Retry the first conflict without a pause, because it usually only means that the informer's copy was stale.
+      if (tries > 1) await this.shared.pause(CONFLICT_DELAY_MS);
+      current = await this.get(namespace, name);
+    }
   }
 
   /** Serializes modifications of the same object. */
@@ -199,7 +203,8 @@ class RemoteResourceClient implements ResourceClient {
     try {
       return await lock.limiter(work);
     } finally {
-      if (--lock.users === 0) locks.delete(path);
+      lock.users--;
+      if (lock.users === 0) locks.delete(path);
     }
   }
 

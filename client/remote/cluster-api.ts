@@ -67,6 +67,8 @@ async function* streamLines(send: Send, route: string): AsyncGenerator<string> {
       return;
     }
   }
+
+  // The request failed, so the body is a Status. `requireSuccess` throws its message.
   let statusJson = "";
   for await (const line of text) statusJson += line;
   await requireSuccess(Promise.resolve({ code: response.statusCode ?? 500, body: JSON.parse(statusJson) }));

@@ -36,12 +36,38 @@ const DEFAULT_CONCURRENCY = 50;
 const TIMEOUT_MS = 70_000;
 const MAX_RETRIES = 10;
 const CONNECTION_RESET_CODES = /^(ECONNRESET|EPIPE)$/;
+const CONNECTION_RESET_DELAY_MS = 1000;
 
 export const realSleep: Sleep = async (ms, signal) => {
   await sleep(ms, undefined, { signal }).catch(() => {});
 };
 
 export type SendRequest = <T>(request: RestRequest) => Promise<T>;
+
+async function sendOnce(server: ApiConnection, request: RestRequest): Promise<ReceivedResponse> {
+  const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
+  const headers = {
+    accept: "application/json",
+    ...(userAgent && { "user-agent": userAgent }),
+    ...(body !== undefined && { "content-type": type }),
+  };
+  const text = body === undefined ? undefined : jsonText(body).text;
+  return readResponse(await server.request(method, path, { headers, body: text, timeoutMs, signal }));
+}
+
+/**
+ * Only reads are retried after a connection reset. A write may have been applied before the connection broke, so only
+ * the caller knows whether repeating it is safe.
+ */
+const isRetryableReset = (request: RestRequest, error: NodeJS.ErrnoException): boolean =>
+  request.method === "GET" && CONNECTION_RESET_CODES.test(error.code ?? "");
+
+/** Returns the delay before a failed request is retried. Throws the response's error if it may not be retried. */
+function retryDelayOrThrow(response: ReceivedResponse, request: RestRequest, isLastAttempt: boolean): number {
+  const delaySeconds = retryAfterSeconds(response);
+  if (isLastAttempt || delaySeconds === undefined) throw errorFromResponse(response, request);
+  return delaySeconds * 1000;
+}
 
 /** Returns a function that sends a request and decodes the response. It rejects with an ApiError or a network error. */
 export function createRequestSender(
@@ -51,33 +77,22 @@ export function createRequestSender(
   const limiter = createLimiter(atOnce);
   // Events get a separate limit, so that the Events of thousands of starting pods do not delay Lease renewals.
   const eventLimiter = createLimiter(Math.ceil(atOnce / 4));
-  const send = async (request: RestRequest): Promise<ReceivedResponse> => {
-    const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
-    const headers = {
-      accept: "application/json",
-      ...(userAgent && { "user-agent": userAgent }),
-      ...(body !== undefined && { "content-type": type }),
-    };
-    const text = body === undefined ? undefined : jsonText(body).text;
-    return readResponse(await server.request(method, path, { headers, body: text, timeoutMs, signal }));
-  };
+
   const sendWithRetries = async (request: RestRequest): Promise<unknown> => {
+    const requestLimiter = request.ref.resource === "events" ? eventLimiter : limiter;
     for (let tries = 0; ; tries++) {
       const isLastAttempt = tries === MAX_RETRIES;
-      const requestLimiter = request.ref.resource === "events" ? eventLimiter : limiter;
-      const response = await requestLimiter(() => send(request)).catch((error: NodeJS.ErrnoException) => {
-        // Retry only reads. A write may have been applied before the connection broke, so only the caller knows whether
-        // repeating it is safe.
-        if (isLastAttempt || request.method !== "GET" || !CONNECTION_RESET_CODES.test(error.code ?? "")) throw error;
+      const response = await requestLimiter(() => sendOnce(server, request)).catch((error: NodeJS.ErrnoException) => {
+        if (isLastAttempt || !isRetryableReset(request, error)) throw error;
         return undefined;
       });
       if (response && response.code < 300) return decodeResponse(response, request);
-      // Without a response, the connection was reset: retry after one second.
-      const delaySeconds = response ? retryAfterSeconds(response) : 1;
-      if (response && (isLastAttempt || delaySeconds === undefined)) throw errorFromResponse(response, request);
-      await pause((delaySeconds ?? 0) * 1000, request.signal);
+
+      const delayMs = response ? retryDelayOrThrow(response, request, isLastAttempt) : CONNECTION_RESET_DELAY_MS;
+      await pause(delayMs, request.signal);
     }
   };
+
   return <T>(request: RestRequest) => {
     const result = sendWithRetries(request);
     if (onResult) result.then(() => onResult(undefined), onResult);

@@ -35,6 +35,40 @@ export const sizeBy =
     return (object && size(object)) ?? 0;
   };
 
+/** The timers of `addAfter`. Each key keeps only its earliest timer. */
+class RequeueTimers {
+  private readonly byKey = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
+
+  constructor(
+    private readonly ctx: Pick<ControllerContext, "clock">,
+    private readonly onDue: (key: string) => void,
+  ) {}
+
+  schedule(key: string, ms: number, periodic?: RecurringTimerKind): void {
+    const { clock } = this.ctx;
+    const existing = this.byKey.get(key);
+    // A "scheduled" timer always replaces a "periodic" one, because users may wait for scheduled timers. The earlier
+    // due time is kept.
+    const becomesScheduled = existing?.repeats === "periodic" && periodic === "scheduled";
+    const requestedDue = clock.now() + ms;
+    const due = becomesScheduled ? Math.min(requestedDue, existing.due) : requestedDue;
+    if (existing && existing.due <= due && !becomesScheduled) return;
+
+    if (existing) clock.clearTimeout(existing.timer);
+    const requeue = (): void => {
+      this.byKey.delete(key);
+      this.onDue(key);
+    };
+    const timer = clock.setTimeout(requeue, due - clock.now(), periodic);
+    this.byKey.set(key, { due, timer, repeats: periodic });
+  }
+
+  clear(): void {
+    for (const { timer } of this.byKey.values()) this.ctx.clock.clearTimeout(timer);
+    this.byKey.clear();
+  }
+}
+
 /**
  * Creates a controller's FIFO work queue. Keys are deduplicated, and no key is reconciled concurrently. Processing
  * starts after the current event loop turn, so simultaneous changes cause one reconcile.
@@ -49,6 +83,7 @@ export function createWorkQueue(
   const { batchDelayMs } = options;
   const isBatched = batchDelayMs !== undefined;
   const metrics = (ctx.queues ?? new WorkQueueMetrics()).forQueue(options.name);
+
   /**
    * The keys that need a reconcile, with their enqueue times. Each key counts as one unit of `ctx.activity`. With
    * `batchDelayMs`, the entire batch counts as one.
@@ -59,8 +94,7 @@ export function createWorkQueue(
   const waiting = new PendingKeys();
   /** The waiting keys that are exempt from `batchDelayMs`. */
   const urgent = new Set<string>();
-  /** The timers of `addAfter`, by key. */
-  const requeueTimers = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
+  const requeueTimers = new RequeueTimers(ctx, (key) => add(key));
   /** Whether processing is scheduled for the end of this turn (`soon`), and for when the cluster is idle (`quiet`). */
   const scheduled = { soon: false, quiet: false };
   let stopped = false;
@@ -91,7 +125,7 @@ export function createWorkQueue(
     if (options.canDelay?.(key) === false) urgent.add(key);
   };
 
-  // Queues a key. The key of a large workload is delayed first, so that one reconcile covers many changes.
+  /** Queues a key. The key of a large workload is delayed first, so that one reconcile covers many changes. */
   const enqueue = (key: string): void => {
     const size = options.sizeOf?.(key) ?? 0;
     if (size < LARGE_WORKLOAD_PODS) {
@@ -107,6 +141,15 @@ export function createWorkQueue(
     }, size * DELAY_MS_PER_POD);
   };
 
+  const retryWithBackoff = (key: string, error: unknown): void => {
+    const delay = backoff.next(key);
+    ctx.log.debug(
+      { queue: options.name, key, delay, error: error instanceof Error ? error.message : String(error) },
+      "reconcile failed, will retry",
+    );
+    addAfter(key, delay);
+  };
+
   const processKey = async (key: string): Promise<void> => {
     const startTime = performance.now();
     metrics.queueDuration.observe((startTime - (dirty.get(key) ?? startTime)) / 1000);
@@ -114,21 +157,17 @@ export function createWorkQueue(
     dirty.delete(key);
     urgent.delete(key);
     running.add(key);
+    // Without batching, `add` has already begun the key's activity.
     if (isBatched) ctx.activity.begin();
+
     try {
       const result = await options.reconcile(key);
       backoff.forget(key);
       if (result) addAfter(key, result.requeueAfterMs, result.periodic);
     } catch (error) {
-      if (!stopped) {
-        const delay = backoff.next(key);
-        ctx.log.debug(
-          { queue: options.name, key, delay, error: error instanceof Error ? error.message : String(error) },
-          "reconcile failed, will retry",
-        );
-        addAfter(key, delay);
-      }
+      if (!stopped) retryWithBackoff(key, error);
     }
+
     running.delete(key);
     metrics.workDuration.observe((performance.now() - startTime) / 1000);
     if (dirty.has(key) && !stopped) enqueue(key);
@@ -149,8 +188,10 @@ export function createWorkQueue(
       const isPromoted = !isInitialSync && waiting.removeLowPriority(key);
       if (!isPromoted) return;
     }
+
     // A key that is being reconciled is requeued when it finishes.
     if (running.has(key)) return;
+    // The initial sync after a restart has low priority.
     if (isInitialSync) waiting.addLowPriority(key);
     else enqueue(key);
     scheduleWorkers();
@@ -159,24 +200,8 @@ export function createWorkQueue(
   const addAfter = (key: string, ms: number, periodic?: RecurringTimerKind): void => {
     if (stopped) return;
     metrics.retries++;
-    if (ms <= 0) {
-      add(key);
-      return;
-    }
-    // Each key keeps only its earliest timer.
-    const existing = requeueTimers.get(key);
-    // A "scheduled" timer always replaces a "periodic" one, because users may wait for scheduled timers. The earlier
-    // due time is kept.
-    const becomesScheduled = existing?.repeats === "periodic" && periodic === "scheduled";
-    const due = Math.min(ctx.clock.now() + ms, becomesScheduled ? existing.due : Number.POSITIVE_INFINITY);
-    if (existing && existing.due <= due && !becomesScheduled) return;
-    if (existing) ctx.clock.clearTimeout(existing.timer);
-    const requeue = (): void => {
-      requeueTimers.delete(key);
-      add(key);
-    };
-    const timer = ctx.clock.setTimeout(requeue, due - ctx.clock.now(), periodic);
-    requeueTimers.set(key, { due, timer, repeats: periodic });
+    if (ms <= 0) add(key);
+    else requeueTimers.schedule(key, ms, periodic);
   };
 
   return {
@@ -185,10 +210,11 @@ export function createWorkQueue(
     stop() {
       if (stopped) return;
       stopped = true;
-      for (const { timer } of requeueTimers.values()) ctx.clock.clearTimeout(timer);
       requeueTimers.clear();
       // End the activity of the keys that will now never be reconciled. Running reconciles end their own.
-      if (!isBatched) for (const _ of dirty) ctx.activity.end();
+      if (!isBatched) {
+        for (const _ of dirty) ctx.activity.end();
+      }
       metrics.depth -= dirty.size;
       dirty.clear();
       waiting.clear();

@@ -26,6 +26,14 @@ async function fromPath(filePath: string): Promise<ManifestObject[]> {
 const isUrl = (input: unknown): input is URL =>
   typeof input === "object" && input !== null && "href" in input && "protocol" in input;
 
+function fromObject(input: unknown): Promise<ManifestObject[]> {
+  if (typeof input !== "object" || input === null)
+    throw badRequest(`apply takes text, files, folders and objects, not ${input === null ? "null" : typeof input}`);
+  const { kind, metadata } = input as Partial<ApiObject>;
+  const sourceName = kind && metadata?.name ? `${kind} ${metadata.name}` : "the object";
+  return readObjects(jsonText(toPlainJson(input)).text, sourceName);
+}
+
 /** Loads the objects in these manifests, preserving their order. Errors include the source location. */
 export async function loadManifests(input: unknown): Promise<ManifestObject[]> {
   if (Array.isArray(input)) {
@@ -36,11 +44,5 @@ export async function loadManifests(input: unknown): Promise<ManifestObject[]> {
   if (typeof input === "string") return isManifestText(input) ? readObjects(input, "the text") : fromPath(input);
   if (ArrayBuffer.isView(input)) return readObjects(input as Uint8Array, "the text");
   if (isUrl(input)) return fromPath(input.protocol === "file:" ? fileURLToPath(input) : input.href);
-  if (typeof input !== "object" || input === null)
-    throw badRequest(`apply takes text, files, folders and objects, not ${input === null ? "null" : typeof input}`);
-  const { kind, metadata } = input as Partial<ApiObject>;
-  return readObjects(
-    jsonText(toPlainJson(input)).text,
-    kind && metadata?.name ? `${kind} ${metadata.name}` : "the object",
-  );
+  return fromObject(input);
 }

@@ -5,7 +5,7 @@ import { NAMESPACE_RULES } from "./options.js";
 import { toPlainJson } from "./plain-json.js";
 import { copyWithTypeMeta } from "./read.js";
 import { rethrowWithHint } from "./reasons.js";
-import { formatTarget, resolveTarget } from "./targets.js";
+import { formatTarget, type ObjectTarget, resolveTarget } from "./targets.js";
 import type { AnyObject, NamespacedOptions, ObjectForName, ObjectLike } from "./types.js";
 
 /** The options of `cluster.patch`. */
@@ -49,6 +49,11 @@ const RULES: Readonly<Record<keyof PatchCallOptions, OptionRule>> = {
   subresource: { ...text, expected: 'a subresource, such as "status"' },
 };
 
+function defaultPatchType({ kind }: ObjectTarget, patch: object): keyof typeof MEDIA_TYPES {
+  if (Array.isArray(patch)) return "json";
+  return kind.schema.builtIn ? "strategic" : "merge";
+}
+
 export const createPatchCall =
   (context: CallContext): PatchCall =>
   async (reference: string | ObjectLike, patch: object, options: PatchCallOptions = {}): Promise<AnyObject> => {
@@ -57,14 +62,17 @@ export const createPatchCall =
       throw new TypeError(
         `patch takes an object, or an array of JSON Patch operations, not ${formatOptionValue(patch)}`,
       );
+
     const target = resolveTarget(context.kinds, reference, options.namespace);
     const { kind, namespace, name } = target;
-    const type = options.type ?? (Array.isArray(patch) ? "json" : kind.schema.builtIn ? "strategic" : "merge");
+    const type = options.type ?? defaultPatchType(target, patch);
     const subresource = options.subresource ?? undefined;
     const client = context.client.resource(kind);
     const patched = await client
       .patch(namespace, name, MEDIA_TYPES[type], toPlainJson(patch), { subresource, fieldValidation: "Strict" })
       .catch((error) => rethrowWithHint(context, target, error));
+
+    // Patching the scale subresource returns a Scale, so the object itself must be read separately.
     return copyWithTypeMeta(kind, subresource === "scale" ? await client.get(namespace, name) : patched);
   };
 

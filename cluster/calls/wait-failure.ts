@@ -16,16 +16,17 @@ export interface WaitGoal {
   readonly state: string | undefined;
   /** How many objects must be selected. */
   readonly count?: number;
+  /** The selected objects and their verdicts so far. */
   readonly progress: WaitProgress;
 }
 
+type UnsatisfiedObject = CheckedObject & { readonly target: ObjectTarget };
+
+/** The maximum number of object names that a message lists. */
 const MAX_NAMES = 5;
 
 /** Picks the object to report. An object that can never reach the goal takes priority over a pending object. */
-function findUnsatisfiedObject({
-  selection,
-  progress,
-}: WaitGoal): (CheckedObject & { readonly target: ObjectTarget }) | undefined {
+function findUnsatisfiedObject({ selection, progress }: WaitGoal): UnsatisfiedObject | undefined {
   const unsatisfied = progress.objects.filter(({ verdict }) => verdict !== true);
   const blocker = unsatisfied.find(({ verdict }) => verdict !== true && verdict.never) ?? unsatisfied.at(0);
   return blocker && { ...blocker, target: { ...selection, name: blocker.object.metadata.name ?? "" } };
@@ -40,30 +41,37 @@ export async function findPermanentBlocker(context: CallContext, goal: WaitGoal)
 const namedTarget = ({ selection: { kind, namespace, name } }: WaitGoal): ObjectTarget | undefined =>
   name === undefined ? undefined : { kind, namespace, name };
 
+/** Builds a prefix such as `1 of 3 pods are ready: `. It is empty when waiting for a named object or a deletion. */
+function progressPrefix({ selection, state, progress: { objects } }: WaitGoal): string {
+  if (selection.name !== undefined || state?.toLowerCase() === "deleted") return "";
+  const satisfiedCount = objects.filter((checked) => checked.verdict === true).length;
+  const goalPhrase = state ? `are ${state}` : "satisfy the predicate";
+  return `${satisfiedCount} of ${objects.length} ${selection.description} ${goalPhrase}: `;
+}
+
+function describeWrongCount({ selection, count, progress: { objects } }: WaitGoal, timeSuffix: string): string {
+  const names = objects.slice(0, MAX_NAMES).map(({ object }) => object.metadata.name);
+  const ellipsis = objects.length > MAX_NAMES ? " …" : "";
+  const listed = objects.length > 0 ? `: ${names.join(", ")}${ellipsis}` : "";
+  return `expected ${count ?? "one or more"} ${selection.description}, but found ${objects.length}${timeSuffix}${listed}`;
+}
+
 /**
  * Summarizes why a goal is not met. `failure` is a phrase such as `is not ready after 4 s`. `timeSuffix` is the time
  * part alone, such as ` after 4 s`. If `cause` is given, it replaces the reason in the object's verdict.
  */
 function summarize(goal: WaitGoal, failure: string, timeSuffix: string, cause?: string): string {
-  const { selection, state, count, progress } = goal;
-  const { objects } = progress;
+  const { selection, state } = goal;
   const blocker = findUnsatisfiedObject(goal);
   if (blocker) {
     const { target, object, verdict } = blocker;
     const reason = cause ?? (verdict === true ? "" : verdict.because);
-    const satisfiedCount = objects.filter((checked) => checked.verdict === true).length;
-    const showsCount = selection.name === undefined && state?.toLowerCase() !== "deleted";
-    const goalPhrase = state ? `are ${state}` : "satisfy the predicate";
-    return [
-      showsCount ? `${satisfiedCount} of ${objects.length} ${selection.description} ${goalPhrase}: ` : "",
-      `${formatTarget(target)} ${failure}${reason && `: ${reason}`}`,
-      state === undefined ? `. Last state:\n${formatLastState(object)}` : "",
-    ].join("");
+    const reasonSuffix = reason && `: ${reason}`;
+    const lastState = state === undefined ? `. Last state:\n${formatLastState(object)}` : "";
+    return `${progressPrefix(goal)}${formatTarget(target)} ${failure}${reasonSuffix}${lastState}`;
   }
   if (selection.name !== undefined) return `${selection.description} ${failure}: ${cause ?? "there is no such object"}`;
-  const names = objects.slice(0, MAX_NAMES).map(({ object }) => object.metadata.name);
-  const listed = objects.length > 0 ? `: ${names.join(", ")}${objects.length > MAX_NAMES ? " …" : ""}` : "";
-  return `expected ${count ?? "one or more"} ${selection.description}, but found ${objects.length}${timeSuffix}${listed}`;
+  return describeWrongCount(goal, timeSuffix);
 }
 
 /** Describes the state of a wait that is still running. */

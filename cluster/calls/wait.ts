@@ -82,10 +82,33 @@ const FAIL_FAST_DELAY_MS = 1000;
 const checkFromPredicate =
   (predicate: WaitPredicate<AnyObject>): AsyncWaitCheck =>
   (object) => {
-    const toVerdict = (result: LooseBoolean): WaitVerdict => Boolean(result) || { because: "" };
+    const toVerdict = (result: LooseBoolean): WaitVerdict => (result ? true : { because: "" });
     const result = predicate(cloneJson(object) as AnyObject);
     return isPromise(result) ? result.then(toVerdict) : toVerdict(result);
   };
+
+const isDeletedState = (state: string | undefined): boolean => state?.toLowerCase() === "deleted";
+
+/** Converts the arguments of `cluster.wait` to a goal. */
+function createGoal(
+  context: CallContext,
+  reference: string | ObjectLike,
+  until: string | WaitPredicate<AnyObject>,
+  options: Partial<WaitSelectorOptions>,
+): WaitGoal {
+  const selection = resolveSelection(context, reference, options);
+  const state = typeof until === "function" ? undefined : String(until);
+  const isDeletion = isDeletedState(state);
+  const count = options.count === undefined || options.count === null ? undefined : Number(options.count);
+  if (count !== undefined && (selection.name !== undefined || isDeletion))
+    throw new TypeError('wait: count needs labels, and a state other than "deleted"');
+
+  const check = typeof until === "function" ? checkFromPredicate(until) : createWaitCheck(selection.kind, `${until}`);
+  const progress = isDeletion
+    ? trackDeletion(selectedObjects(context, selection))
+    : trackState(selection.selects, check, count);
+  return { selection, state, count, progress };
+}
 
 export function createWaitCall(context: CallContext): Wait {
   return (async (
@@ -94,20 +117,12 @@ export function createWaitCall(context: CallContext): Wait {
     options: Partial<WaitSelectorOptions> = {},
   ): Promise<unknown> => {
     validateCallOptions("wait", options, RULES);
-    const selection = resolveSelection(context, reference, options);
-    const state = typeof until === "function" ? undefined : String(until);
-    const isDeletion = state?.toLowerCase() === "deleted";
-    const count = options.count === undefined || options.count === null ? undefined : Number(options.count);
-    if (count !== undefined && (selection.name !== undefined || isDeletion))
-      throw new TypeError('wait: count needs labels, and a state other than "deleted"');
-    const check = typeof until === "function" ? checkFromPredicate(until) : createWaitCheck(selection.kind, `${until}`);
-    const progress = isDeletion
-      ? trackDeletion(selectedObjects(context, selection))
-      : trackState(selection.selects, check, count);
-    const reached = await awaitGoal(context, { selection, state, count, progress }, options.timeoutMs);
-    if (isDeletion) return undefined;
+    const goal = createGoal(context, reference, until, options);
+    const reached = await awaitGoal(context, goal, options.timeoutMs);
+
+    if (isDeletedState(goal.state)) return undefined;
     const objects = reached.map(({ object }) => cloneJson(object));
-    if (selection.name !== undefined) return objects[0];
+    if (goal.selection.name !== undefined) return objects[0];
     return objects.sort((a, b) => (a.metadata.name! < b.metadata.name! ? -1 : 1));
   }) as Wait;
 }
@@ -121,18 +136,23 @@ export async function awaitGoal(
   assertRunning(context);
   const limitMs = timeoutMs ?? defaultWaitTimeoutMs(process.env);
   const failsFast = timeoutMs === undefined && STATES_NEEDING_VOLUMES.includes(goal.state?.toLowerCase() ?? "");
+
   const describe = (): string => describePendingWait(goal);
   context.pendingWaits.add(describe);
   const outcome = await watchUntil(context, goal, limitMs, failsFast).finally(() =>
     context.pendingWaits.delete(describe),
   );
   if (typeof outcome === "object") return outcome;
+
   assertRunning(context);
   const waitedMs = outcome === "timeout" ? limitMs : undefined;
   throw new WaitError(await describeWaitFailure(context, goal, waitedMs));
 }
 
-/** Rechecks the selected objects on every change, until the wait succeeds, fails or times out. */
+/**
+ * Rechecks the selected objects on every change, until the wait succeeds, fails or times out. With `failsFast`, it also
+ * checks for a permanent blocker after FAIL_FAST_DELAY_MS.
+ */
 function watchUntil(
   context: CallContext,
   goal: WaitGoal,
@@ -152,13 +172,14 @@ function watchUntil(
       unsubscribe();
       settlePromise();
     };
+    // The wait fails if the cluster stops.
     const unsubscribe = context.childForks.onClose(() => finish(() => resolve("failed")));
-    // a user-supplied predicate may throw
     const fail = (error: unknown): void => finish(() => reject(error));
     const finishIfDecided = (): void => {
       const { outcome } = progress;
       if (outcome) finish(() => resolve(outcome === "reached" ? progress.objects : outcome));
     };
+
     // The latest call of an async predicate. A manual clock does not advance until it has finished.
     let pendingCheck: Promise<void> | undefined;
     const observe = (object: ApiObject): void => {
@@ -166,10 +187,12 @@ function watchUntil(
       try {
         pendingCheck = progress.observe(object)?.then(finishIfDecided, fail) ?? pendingCheck;
       } catch (error) {
+        // A user-supplied predicate may throw.
         fail(error);
       }
     };
-    // the timers do not keep the process alive
+
+    // The timers do not keep the process alive.
     const timeoutTimer = setTimeout(() => finish(() => resolve("timeout")), timeoutMs).unref();
     const failIfBlocked = async (): Promise<void> => {
       if (await findPermanentBlocker(context, goal)) finish(() => resolve("failed"));
@@ -177,9 +200,12 @@ function watchUntil(
     const failFastTimer = failsFast
       ? setTimeout(() => failIfBlocked().catch(fail), FAIL_FAST_DELAY_MS).unref()
       : undefined;
+
+    // Check the existing objects first, and watch for changes only if they do not decide the wait.
     for (const object of selectedObjects(context, selection)) observe(object);
     finishIfDecided();
     if (isFinished) return;
+
     const createHandler = (record: (object: ApiObject) => void) => (object: ApiObject) => {
       if (isFinished || (object.metadata.namespace ?? "") !== selection.namespace) return;
       record(object);
@@ -191,6 +217,7 @@ function watchUntil(
         { add: createHandler(observe), update: createHandler(observe), delete: createHandler(progress.forget) },
         CHANGES_ONLY,
       );
+
     advanceManualClock(context, async () => {
       await pendingCheck;
       return isFinished;
@@ -204,6 +231,10 @@ async function advanceManualClock({ clock, time }: CallContext, isFinished: () =
   const manual = clock as ManualClock;
   const until = manual.now() + MAX_ADVANCE_MS;
   await time.advance(0);
-  for (let next = manual.wanted(); !(await isFinished()) && next !== undefined && next <= until; next = manual.wanted())
-    await time.advance(Math.max(0, next - manual.now()));
+  for (;;) {
+    const nextTimerAt = manual.wanted();
+    if (await isFinished()) return;
+    if (nextTimerAt === undefined || nextTimerAt > until) return;
+    await time.advance(Math.max(0, nextTimerAt - manual.now()));
+  }
 }

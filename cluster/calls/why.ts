@@ -20,9 +20,10 @@ import {
 } from "../../controllers/why/sentence.js";
 import { isNotFound } from "../../server/errors.js";
 import type { CheckContext } from "../check/context.js";
-import { type Finding, formatFinding, NOT_RUN, translateFinding } from "../check/finding.js";
+import { type Finding, formatFinding, NOT_RUN, type RawFinding, translateFinding } from "../check/finding.js";
 import { hasRules, inspect } from "../check/inspect.js";
 import { findFailingLivenessProbes } from "../check/liveness.js";
+import type { Subject } from "../check/workloads.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
@@ -141,6 +142,8 @@ const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
  * Describes an object that is not waiting for anything. The sentence includes its phase or its number of ready pods.
  */
 function describeIdleObject(about: NamedObject, object: ConventionalObject): Phrase {
+  if (!EXPLAINED_KINDS.has(about.kind)) return say`${subject(about)} waits for nothing that is known here`;
+
   const { spec, status } = object;
   const { phase, conditions, readyReplicas } = status ?? {};
   const ready = (conditions ?? []).some((condition) => condition.type === "Ready" && condition.status === "True");
@@ -171,20 +174,68 @@ interface WhyDeps {
   refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
 }
 
+/** Everything that was found out about an object. */
+interface WhyEvidence {
+  readonly object: NamedObject;
+  /** Undefined if the object has not been created yet. */
+  readonly storedObject: ConventionalObject | undefined;
+  readonly reasonChains: readonly DecisionChain[];
+  /** The findings that add something to the reasons, other than the notes about skipped commands. */
+  readonly problems: readonly Finding[];
+  readonly skippedNotes: readonly string[];
+  readonly currentTime: number;
+  readonly hasManualClock: boolean;
+}
+
+/** Describes what the object waits for. Without reasons or errors, says that it waits for nothing. */
+function describeWaiting(evidence: WhyEvidence, translate: PhraseTranslator): string[] {
+  const { object, storedObject, reasonChains, problems, currentTime, hasManualClock } = evidence;
+  if (reasonChains.length > 0) {
+    const lines = reasonChains.flatMap((chain) => paragraph(chain, currentTime, translate));
+    if (hasManualClock) lines.push(`  ${translate(explainStoppedClock(reasonChains, currentTime))}`);
+    return lines;
+  }
+  if (!storedObject || problems.some(({ severity }) => severity === "error")) return [];
+  return [translate(describeIdleObject(object, storedObject))];
+}
+
+function formatText(evidence: WhyEvidence, translate: PhraseTranslator): string {
+  // Messages and names are untrusted input, and may contain line breaks.
+  const waitingLines = describeWaiting(evidence, translate).map(oneLine);
+  // Indent the findings if they follow a reason or the "waits for nothing" sentence.
+  const indent = waitingLines.length > 0 ? "  " : "";
+  const problemLines = evidence.problems
+    .flatMap((finding) => formatFinding(finding, translate))
+    .map((line) => indent + line);
+  return [...waitingLines, ...problemLines, ...evidence.skippedNotes].join("\n");
+}
+
 export function createWhy({ context, client, still: hasManualClock = false, refused: probeEndpoints }: WhyDeps): Why {
   const { kinds, journal, now } = context;
+
+  const runChecks = async (
+    checkSubject: Subject,
+    targetNamespace: string,
+    translate: PhraseTranslator,
+  ): Promise<RawFinding[]> => [
+    ...inspect(context, checkSubject, translate),
+    ...(await findFailingLivenessProbes(context, client, targetNamespace, checkSubject)),
+  ];
+
   return async (reference, options = {}) => {
-    validateCallOptions("why", options, OPTIONS, true);
+    validateCallOptions("why", options, OPTIONS, /* warnOnUnknown */ true);
     const { namespace = "default", language } = options;
     const translate = await loadTranslator(language);
     const { kind, name, namespace: targetNamespace } = resolveTarget(kinds, reference, namespace);
     const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
+
     const recordedReasons = explain(object, (child) => journal.about(child));
     const shouldProbePorts =
       probeEndpoints && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
     const reasonChains = shouldProbePorts
       ? (await probeEndpoints(object)).map((decision) => ({ ...decision, below: [] }))
       : recordedReasons;
+
     // A missing object is not an error if there are reasons for it: a controller may be waiting to create it.
     const storedObject = await client
       .resource(kind)
@@ -193,30 +244,25 @@ export function createWhy({ context, client, still: hasManualClock = false, refu
         if (isNotFound(error) && reasonChains.length > 0) return undefined;
         throw error;
       });
+
     const currentTime = now();
-    const checkSubject = storedObject && hasRules(kind) ? { ref: object, object: storedObject } : undefined;
-    const rawFindings = checkSubject
-      ? [
-          ...inspect(context, checkSubject, translate),
-          ...(await findFailingLivenessProbes(context, client, targetNamespace, checkSubject)),
-        ]
-      : [];
+    const rawFindings =
+      storedObject && hasRules(kind)
+        ? await runChecks({ ref: object, object: storedObject }, targetNamespace, translate)
+        : [];
     const findings = rawFindings.map((finding) => translateFinding(finding, translate));
     const skippedNotes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
     const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
-    // The "waits for nothing" sentence, which is printed only if there are no reasons.
-    const idleLines =
-      storedObject && !problems.some(({ severity }) => severity === "error")
-        ? [
-            translate(
-              EXPLAINED_KINDS.has(kind.kind)
-                ? describeIdleObject(object, storedObject)
-                : say`${subject(object)} waits for nothing that is known here`,
-            ),
-          ]
-        : [];
-    // Indent the findings if they follow a reason or the "waits for nothing" sentence.
-    const indent = reasonChains.length > 0 || idleLines.length > 0 ? "  " : "";
+
+    const evidence: WhyEvidence = {
+      object,
+      storedObject,
+      reasonChains,
+      problems,
+      skippedNotes,
+      currentTime,
+      hasManualClock,
+    };
     return {
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
@@ -225,20 +271,7 @@ export function createWhy({ context, client, still: hasManualClock = false, refu
       ...(skippedNotes.length > 0 ? { skipped: skippedNotes } : {}),
       ...(findings.length > 0 ? { findings } : {}),
       ...(hasManualClock ? { timeStandsStill: true } : {}),
-      text: (reasonChains.length > 0
-        ? [
-            ...reasonChains.flatMap((chain) => paragraph(chain, currentTime, translate)),
-            ...(hasManualClock ? [`  ${translate(explainStoppedClock(reasonChains, currentTime))}`] : []),
-          ]
-        : idleLines
-      )
-        // messages and names are untrusted input and may contain line breaks
-        .map(oneLine)
-        .concat(
-          problems.flatMap((finding) => formatFinding(finding, translate)).map((line) => indent + line),
-          skippedNotes,
-        )
-        .join("\n"),
+      text: formatText(evidence, translate),
     };
   };
 }

@@ -13,44 +13,69 @@ import { podSpecField, podsOf, type Subject, topWorkloadOf } from "./workloads.j
 
 const hasLivenessProbe = ({ spec }: Pod): boolean => spec.containers.some(({ livenessProbe }) => livenessProbe);
 
+interface LivenessFailure {
+  readonly pod: Pod;
+  readonly containerName: string;
+  readonly message: string;
+  /** Whether the probe has failed often enough for the container to be killed. */
+  readonly isKilled: boolean;
+}
+
+/** Reads an Unhealthy Event. Returns undefined unless it reports a recent liveness failure of an active pod. */
+function recentLivenessFailure({ informers, now }: CheckContext, event: Event): LivenessFailure | undefined {
+  const { involvedObject: involved, message = "", lastTimestamp, count = 1 } = event;
+  const pod = informers.informer<Pod>(PODS).get(involved.namespace ?? "", involved.name ?? "");
+  if (!pod || pod.metadata.uid !== involved.uid || !isPodActive(pod)) return undefined;
+  const container = pod.spec.containers.find(({ name }) => involved.fieldPath === `spec.containers{${name}}`);
+  if (!container?.livenessProbe || !message.startsWith("Liveness probe failed")) return undefined;
+
+  const { periodSeconds = 10, failureThreshold = 3 } = container.livenessProbe;
+  const isKilled = count >= failureThreshold;
+  // Ignore Events older than two probe periods. A container that is being killed is no longer probed and gets no new
+  // Events, so also allow for its termination grace period.
+  const maxEventAgeSeconds = 2 * periodSeconds + (isKilled ? Number(pod.spec.terminationGracePeriodSeconds ?? 0) : 0);
+  if (now() - (parseTime(lastTimestamp) ?? 0) > maxEventAgeSeconds * 1000) return undefined;
+  return { pod, containerName: container.name, message, isKilled };
+}
+
+const trimTrailingColon = (message: string): string => message.replace(/[:\s]{1,8}$/, "");
+
+const toFinding = ({ ref }: Subject, { containerName, message, isKilled }: LivenessFailure): RawFinding => ({
+  severity: isKilled ? "error" : "warning",
+  code: "LivenessProbeFails",
+  object: ref,
+  field: podSpecField(ref, `containers[${containerName}].livenessProbe`),
+  message: verbatim(trimTrailingColon(message)),
+  fix: say`correct the probe, or add a startupProbe if the container starts slowly`,
+});
+
 /**
  * Returns at most one finding per workload in the namespace. If `subject` is given, only that workload is checked.
  * Unlike a `Rule`, this is asynchronous, because Events are not cached and must be listed.
  */
 export async function findFailingLivenessProbes(
-  { informers, now }: CheckContext,
+  context: CheckContext,
   client: Client,
   namespace = "",
   subject?: Subject,
 ): Promise<RawFinding[]> {
+  const { informers } = context;
   const probedPods = subject && podsOf(informers, subject).filter(hasLivenessProbe);
   if (probedPods?.length === 0) return [];
   const probedPodUids = probedPods && new Set(probedPods.map(({ metadata }) => metadata.uid));
+
   const { items } = await client.resource<Event>(EVENTS).list(namespace, { fieldSelector: "reason=Unhealthy" });
   const findingsByWorkload = new Map<string | undefined, RawFinding>();
-  for (const { involvedObject: involved, message = "", lastTimestamp, count = 1 } of items) {
-    if (probedPodUids && !probedPodUids.has(involved.uid)) continue;
-    const pod = informers.informer<Pod>(PODS).get(involved.namespace ?? "", involved.name ?? "");
-    if (!pod || pod.metadata.uid !== involved.uid || !isPodActive(pod)) continue;
-    const container = pod.spec.containers.find(({ name }) => involved.fieldPath === `spec.containers{${name}}`);
-    if (!container?.livenessProbe || !message.startsWith("Liveness probe failed")) continue;
-    const { periodSeconds = 10, failureThreshold = 3 } = container.livenessProbe;
-    const isKilled = count >= failureThreshold;
-    // Ignore Events older than two probe periods. A container that is being killed is no longer probed and gets no new
-    // Events, so also allow for its termination grace period.
-    const maxEventAgeSeconds = 2 * periodSeconds + (isKilled ? Number(pod.spec.terminationGracePeriodSeconds ?? 0) : 0);
-    if (now() - (parseTime(lastTimestamp) ?? 0) > maxEventAgeSeconds * 1000) continue;
-    const { ref, object } = subject ?? topWorkloadOf(informers, pod);
+  for (const event of items) {
+    if (probedPodUids && !probedPodUids.has(event.involvedObject.uid)) continue;
+    const failure = recentLivenessFailure(context, event);
+    if (!failure) continue;
+
+    const workload = subject ?? topWorkloadOf(informers, failure.pod);
+    const { uid } = workload.object.metadata;
     // Keep an error from another pod of this workload, so that a warning cannot replace it.
-    if (findingsByWorkload.get(object.metadata.uid)?.severity === "error") continue;
-    findingsByWorkload.set(object.metadata.uid, {
-      severity: isKilled ? "error" : "warning",
-      code: "LivenessProbeFails",
-      object: ref,
-      field: podSpecField(ref, `containers[${container.name}].livenessProbe`),
-      message: verbatim(message.replace(/[:\s]{1,8}$/, "")),
-      fix: say`correct the probe, or add a startupProbe if the container starts slowly`,
-    });
+    if (findingsByWorkload.get(uid)?.severity === "error") continue;
+    findingsByWorkload.set(uid, toFinding(workload, failure));
   }
   return [...findingsByWorkload.values()];
 }

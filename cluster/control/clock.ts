@@ -5,9 +5,14 @@ import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";
 import { durationParameter, parseDurationMs } from "./parameters.js";
 
+function clockKind({ clock, time }: Pick<ControlPlane, "clock" | "time">): "skipping" | "manual" | "real" {
+  if (isSkipping(clock)) return "skipping";
+  return time ? "manual" : "real";
+}
+
 /** Reads and moves the cluster's clock. */
 export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time">): ControlRoutes {
-  const kind = isSkipping(clock) ? "skipping" : time ? "manual" : "real";
+  const kind = clockKind({ clock, time });
   const requireManualTime = (): ManualTime => {
     if (!time) throw badRequest("this cluster uses the real clock: start it with --clock manual to advance time");
     return time;

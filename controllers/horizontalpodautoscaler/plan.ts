@@ -13,7 +13,13 @@ import { scaledValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { isSettling, type Tolerances } from "./calculator.js";
-import { beginHistory, normalizeDesiredReplicas, recordScaleEvent, type ScaleHistory } from "./history.js";
+import {
+  beginHistory,
+  type NormalizedReplicas,
+  normalizeDesiredReplicas,
+  recordScaleEvent,
+  type ScaleHistory,
+} from "./history.js";
 import { type MetricFailure, type MetricProposal, type MetricsContext, proposeForMetric } from "./metrics.js";
 
 export type Autoscaler = HorizontalPodAutoscaler;
@@ -131,12 +137,13 @@ function rescaleIntoBounds({ spec }: Autoscaler, currentReplicas: number): Autos
  * Whether autoscaling is off because the target has zero replicas. It stays on if the autoscaler itself scaled the
  * target to zero.
  */
-const isScalingDisabled = ({ status }: Autoscaler, replicas: number, features: Features): boolean =>
-  replicas === 0 &&
-  !(
+function isScalingDisabled({ status }: Autoscaler, replicas: number, features: Features): boolean {
+  if (replicas !== 0) return false;
+  const wasScaledToZeroByAutoscaler =
     features.HPAScaleToZero &&
-    status?.conditions?.some((condition) => condition.type === "ScaledToZero" && condition.status === "True")
-  );
+    status?.conditions?.some((condition) => condition.type === "ScaledToZero" && condition.status === "True");
+  return !wasScaledToZeroByAutoscaler;
+}
 
 /** Whether the decision depends on metrics. */
 export const needsMetrics = (
@@ -164,6 +171,7 @@ export function plan(
     ["AbleToScale", "True", "SucceededGetScale", "the HPA controller was able to get the target's current scale"],
     now,
   );
+
   if (isScalingDisabled(hpa, currentReplicas, target.features)) {
     const message = "scaling is disabled since the replica count of the target is zero";
     const inactiveConditions = setCondition(
@@ -176,6 +184,7 @@ export function plan(
       : removeCondition(inactiveConditions, "ScaledToZero");
     return { status: buildStatus(hpa, 0, 0, conditions), events: [], history };
   }
+
   const boundsRescale = rescaleIntoBounds(hpa, currentReplicas);
   if (boundsRescale)
     return {
@@ -184,6 +193,7 @@ export function plan(
       rescale: boundsRescale,
       history,
     };
+
   const invalidSelectorPlan = planInvalidSelector(hpa, target, baseConditions, now);
   return { history, ...(invalidSelectorPlan ?? planMetrics(hpa, target, baseConditions, now, history)) };
 }
@@ -241,17 +251,8 @@ function readTolerances({ spec }: Autoscaler): Tolerances {
   };
 }
 
-/**
- * Plans a sync from the highest replica count that any metric proposes. If some metrics are unavailable, the target may
- * scale up but not down.
- */
-function planMetrics(
-  hpa: Autoscaler,
-  target: ScaleTarget,
-  baseConditions: AutoscalerConditions,
-  now: number,
-  previousHistory: ScaleHistory,
-): AutoscalerPlan {
+/** Calculates a proposal or a failure for each entry of `spec.metrics`. */
+function evaluateMetrics(hpa: Autoscaler, target: ScaleTarget, now: number): (MetricProposal | MetricFailure)[] {
   const { replicas: currentReplicas, pods, metrics, answers, running } = target;
   const context: MetricsContext = {
     features: target.features,
@@ -264,17 +265,62 @@ function planMetrics(
     tolerances: readTolerances(hpa),
     now,
   };
-  const outcomes = (hpa.spec.metrics ?? []).map((spec) => proposeForMetric(spec, context));
+  return (hpa.spec.metrics ?? []).map((spec) => proposeForMetric(spec, context));
+}
+
+/** Finds the first proposal with the most replicas, or the last one if all propose zero. */
+function findHighestProposal(proposals: readonly MetricProposal[]): MetricProposal | undefined {
+  let highest: MetricProposal | undefined;
+  for (const proposal of proposals) {
+    if (!highest || highest.replicas === 0 || proposal.replicas > highest.replicas) highest = proposal;
+  }
+  return highest;
+}
+
+/** Sets the conditions that report which metric decided the replica count, and what limited the count. */
+function setActiveConditions(
+  baseConditions: AutoscalerConditions,
+  metricName: string,
+  { ableToScale, limit }: NormalizedReplicas,
+  now: number,
+): AutoscalerConditions {
+  const activeMessage = `the HPA was able to successfully calculate a replica count from ${metricName}`;
+  let conditions = setCondition(baseConditions, ["ScalingActive", "True", "ValidMetricFound", activeMessage], now);
+  conditions = setCondition(conditions, ["AbleToScale", "True", ableToScale.reason, ableToScale.message], now);
+  return setCondition(
+    conditions,
+    ["ScalingLimited", limit.isLimited ? "True" : "False", limit.reason, limit.message],
+    now,
+  );
+}
+
+function rescaleReason(highest: MetricProposal, currentReplicas: number, wasRaisedToMinimum: boolean): string {
+  if (highest.replicas > currentReplicas) return `${highest.name} above target`;
+  if (highest.replicas < currentReplicas) return "All metrics below target";
+  return wasRaisedToMinimum ? "Current number of replicas below Spec.MinReplicas" : "";
+}
+
+/**
+ * Plans a sync from the highest replica count that any metric proposes. If some metrics are unavailable, the target may
+ * scale up but not down.
+ */
+function planMetrics(
+  hpa: Autoscaler,
+  target: ScaleTarget,
+  baseConditions: AutoscalerConditions,
+  now: number,
+  previousHistory: ScaleHistory,
+): AutoscalerPlan {
+  const { replicas: currentReplicas, pods } = target;
+  const outcomes = evaluateMetrics(hpa, target, now);
   const failures = outcomes.filter((result): result is MetricFailure => "error" in result);
   const proposals = outcomes.filter((result): result is MetricProposal => "status" in result);
-  const highest = proposals.reduce<MetricProposal | undefined>(
-    (best, proposal) => (!best || best.replicas === 0 || proposal.replicas > best.replicas ? proposal : best),
-    undefined,
-  );
+  const highest = findHighestProposal(proposals);
   // A failed metric gets an empty entry, so that the statuses line up with `spec.metrics`.
   const statuses = outcomes.map((result) => ("status" in result ? result.status : { type: "" }));
   const events = failures.map(({ reason, message }) => warning(reason, message));
   const hasSettlingPods = pods.some((pod) => isSettling(pod, now));
+
   const [firstFailure] = failures;
   if (!highest || (firstFailure && highest.replicas < currentReplicas)) {
     const message = `the HPA was unable to compute the replica count: ${firstFailure?.message}`;
@@ -287,7 +333,7 @@ function planMetrics(
       waits: hasSettlingPods,
     };
   }
-  const activeMessage = `the HPA was able to successfully calculate a replica count from ${highest.name}`;
+
   const normalized = normalizeDesiredReplicas(previousHistory, {
     now,
     current: currentReplicas,
@@ -296,22 +342,13 @@ function planMetrics(
     max: hpa.spec.maxReplicas,
     behavior: hpa.spec.behavior,
   });
-  const { ableToScale, limit } = normalized;
   // A stabilization window or a percentage policy must not hold the target at zero after minReplicas was raised.
   const replicas =
     currentReplicas === 0 ? Math.max(normalized.replicas, hpa.spec.minReplicas ?? 1) : normalized.replicas;
-  let conditions = setCondition(baseConditions, ["ScalingActive", "True", "ValidMetricFound", activeMessage], now);
-  conditions = setCondition(conditions, ["AbleToScale", "True", ableToScale.reason, ableToScale.message], now);
-  conditions = setCondition(
-    conditions,
-    ["ScalingLimited", limit.isLimited ? "True" : "False", limit.reason, limit.message],
-    now,
-  );
-  let reason: string;
-  if (highest.replicas > currentReplicas) reason = `${highest.name} above target`;
-  else if (highest.replicas < currentReplicas) reason = "All metrics below target";
-  else if (replicas > normalized.replicas) reason = "Current number of replicas below Spec.MinReplicas";
-  else reason = "";
+  const wasRaisedToMinimum = replicas > normalized.replicas;
+
+  const conditions = setActiveConditions(baseConditions, highest.name, normalized, now);
+  const reason = rescaleReason(highest, currentReplicas, wasRaisedToMinimum);
   return {
     status: buildStatus(hpa, currentReplicas, currentReplicas, conditions, statuses),
     events,
@@ -336,6 +373,7 @@ export function planAfterRescale(
     eventReason: string,
     message: string,
   ): readonly AutoscalerEvent[] => [...rescalePlan.events, { type, reason: eventReason, message }];
+
   if (error !== undefined) {
     const message = `the HPA controller was unable to update the target scale: ${error}`;
     const failureConditions = setCondition(
@@ -349,6 +387,7 @@ export function planAfterRescale(
       events: withEvent("Warning", "FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${error}`),
     };
   }
+
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
   const successConditions = setCondition(conditions ?? [], ["AbleToScale", "True", "SucceededRescale", message], now);
   const scaledToZero: ConditionUpdate =

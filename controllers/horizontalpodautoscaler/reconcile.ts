@@ -39,9 +39,11 @@ const MAX_RESIZE_ATTEMPTS = 5;
 interface AutoscalerDeps {
   readonly features: Features;
   readonly client: Client;
+  /** Queries the custom and external metrics APIs. */
   readonly fetchAdapterMetrics: AdapterMetricsFetcher;
   readonly autoscalers: Informer<Autoscaler>;
   readonly pods: Informer<Pod>;
+  /** The resources that the API server serves, used to find the resource of a target's kind. */
   readonly served: ServedResources;
   readonly clock: Clock;
   readonly recorder: EventRecorder;
@@ -54,6 +56,7 @@ interface ResourceScale {
 
 interface AutoscalerReconciler {
   reconcile(key: string): Promise<ReconcileResult>;
+  /** Drops the selector and scaling history that are remembered for an autoscaler. */
   forget(key: string): void;
   /** The keys of the autoscalers that may select a pod. */
   autoscalersForPod(pod: Pod): readonly string[];
@@ -61,31 +64,93 @@ interface AutoscalerReconciler {
   autoscalersInNamespace(namespace?: string): readonly string[];
 }
 
+/** Tries each served resource of the target's kind until one returns a scale. Throws the first error if none does. */
+async function fetchScale({ client, served }: AutoscalerDeps, hpa: Autoscaler): Promise<ResourceScale> {
+  const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
+  const group = groupOf(apiVersion);
+  const candidateResources = served.list().filter((resource) => resource.group === group && resource.kind === kind);
+  if (candidateResources.length === 0)
+    throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
+
+  let firstError: unknown;
+  for (const resource of candidateResources) {
+    try {
+      return { resource, scale: await client.resource(resource).getScale(hpa.metadata.namespace ?? "", name) };
+    } catch (error) {
+      firstError ??= error;
+    }
+  }
+  throw firstError;
+}
+
+/** Sets the target's replica count, retrying on conflicts. Returns the error message if that fails. */
+async function resize(
+  client: Client,
+  { resource, scale }: ResourceScale,
+  replicas: number,
+): Promise<string | undefined> {
+  const targetClient = client.resource(resource);
+  const { namespace = "", name = "" } = scale.metadata;
+  let latest = scale;
+  for (let attempt = 1; ; attempt++) {
+    try {
+      await targetClient.updateScale(namespace, { ...latest, spec: { ...latest.spec, replicas } });
+      return undefined;
+    } catch (error) {
+      if (!isConflict(error) || attempt >= MAX_RESIZE_ATTEMPTS) return errorMessage(error);
+      latest = await targetClient.getScale(namespace, name).catch(() => latest);
+    }
+  }
+}
+
+async function writeStatus(
+  { client, recorder }: AutoscalerDeps,
+  hpa: Autoscaler,
+  status: AutoscalerStatus,
+): Promise<void> {
+  if (semanticEqual(status, hpa.status ?? {})) return;
+  const { namespace = "", name = "" } = hpa.metadata;
+  try {
+    await client
+      .resource(AUTOSCALERS)
+      .modify(namespace, name, (current) => ({ ...current, status }), { subresource: "status" });
+  } catch (error) {
+    if (!isNotFound(error)) recorder.event(withGvk(hpa, GVK), "Warning", "FailedUpdateStatus", errorMessage(error));
+  }
+}
+
+/** Fetches the pods' resource usage. If that fails, returns the error message that client-go would give. */
+async function fetchPodMetrics(
+  client: Client,
+  namespace: string,
+  labelSelector: string,
+): Promise<ScaleTarget["metrics"]> {
+  try {
+    return (await client.resource<PodMetrics>(POD_METRICS).list(namespace, { labelSelector })).items;
+  } catch (error) {
+    if (!isNotFound(error)) return errorMessage(error);
+  }
+  // The error message depends on whether an APIService is registered for the metrics API.
+  const isRegistered = await client
+    .resource(API_SERVICES)
+    .get("", METRICS_API)
+    .then(({ spec }) => Boolean(spec?.service))
+    .catch(() => false);
+  return isRegistered
+    ? "the server is currently unable to handle the request (get pods.metrics.k8s.io)"
+    : notServedMessage("pods.metrics.k8s.io");
+}
+
 /** Creates the reconciler. It requeues every autoscaler after the sync period, even after an error. */
 export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
-  const { features, client, fetchAdapterMetrics, autoscalers, pods, served, clock, recorder } = deps;
+  const { features, client, fetchAdapterMetrics, autoscalers, pods, clock, recorder } = deps;
   /** The last seen selector of each autoscaler's target, used to detect autoscalers that control the same pods. */
   const selectors = new Map<string, Selector>();
   /** As upstream, scaling history is kept only in memory, so a restart begins from the current replica count. */
   const histories = new Map<string, ScaleHistory>();
 
-  /** Tries each served resource of the target's kind until one returns a scale. Throws the first error if none does. */
-  async function fetchScale(hpa: Autoscaler): Promise<ResourceScale> {
-    const { apiVersion = "", kind, name } = hpa.spec.scaleTargetRef;
-    const group = groupOf(apiVersion);
-    const candidateResources = served.list().filter((resource) => resource.group === group && resource.kind === kind);
-    if (candidateResources.length === 0)
-      throw new Error(`no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`);
-    let firstError: unknown;
-    for (const resource of candidateResources) {
-      try {
-        return { resource, scale: await client.resource(resource).getScale(hpa.metadata.namespace ?? "", name) };
-      } catch (error) {
-        firstError ??= error;
-      }
-    }
-    throw firstError;
-  }
+  const selectPods = (namespace: string, selector: Selector): Pod[] =>
+    pods.list(namespace).filter((pod) => selector.matches(pod.metadata.labels ?? {}));
 
   /**
    * Stores the autoscaler's selector in `selectors`. Returns a fault if the selector is invalid, or if another
@@ -103,13 +168,15 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     }
     const { namespace = "" } = hpa.metadata;
     selectors.set(keyOf(hpa), selector);
+
     const namespaceSelectors = [...selectors].filter(([key]) => key.startsWith(`${namespace}/`));
     if (namespaceSelectors.length < 2) return undefined;
-    const selectedPods = pods.list(namespace).filter((pod) => selector.matches(pod.metadata.labels ?? {}));
+    const selectedPods = selectPods(namespace, selector);
     const overlapping = namespaceSelectors
       .filter(([, other]) => selectedPods.some((pod) => other.matches(pod.metadata.labels ?? {})))
       .map(([key]) => key);
     if (overlapping.length < 2) return undefined;
+
     const overlappingNames = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`);
     const owners = features.HPARewordedErrors
       ? `more than one HPA (e.g. [${overlappingNames.slice(0, 2).join(" ")}])`
@@ -120,53 +187,25 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
     };
   }
 
-  /** Sets the target's replica count, retrying on conflicts. Returns the error message if that fails. */
-  async function resize({ resource, scale }: ResourceScale, replicas: number): Promise<string | undefined> {
-    const targetClient = client.resource(resource);
-    const { namespace = "", name = "" } = scale.metadata;
-    let latest = scale;
-    for (let attempt = 1; ; attempt++) {
-      try {
-        await targetClient.updateScale(namespace, { ...latest, spec: { ...latest.spec, replicas } });
-        return undefined;
-      } catch (error) {
-        if (!isConflict(error) || attempt >= MAX_RESIZE_ATTEMPTS) return errorMessage(error);
-        latest = await targetClient.getScale(namespace, name).catch(() => latest);
-      }
-    }
-  }
-
-  async function writeStatus(hpa: Autoscaler, status: AutoscalerStatus): Promise<void> {
-    if (semanticEqual(status, hpa.status ?? {})) return;
-    const { namespace = "", name = "" } = hpa.metadata;
-    try {
-      await client
-        .resource(AUTOSCALERS)
-        .modify(namespace, name, (current) => ({ ...current, status }), { subresource: "status" });
-    } catch (error) {
-      if (!isNotFound(error)) recorder.event(withGvk(hpa, GVK), "Warning", "FailedUpdateStatus", errorMessage(error));
-    }
-  }
-
   const autoscalersInNamespace = (namespace?: string): readonly string[] =>
     [...selectors.keys()].filter((key) => splitKey(key).namespace === namespace);
 
-  /** Fetches the pods' resource usage. If that fails, returns the error message that client-go would give. */
-  async function fetchPodMetrics(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
-    try {
-      return (await client.resource<PodMetrics>(POD_METRICS).list(namespace, { labelSelector })).items;
-    } catch (error) {
-      if (!isNotFound(error)) return errorMessage(error);
-    }
-    // The error message depends on whether an APIService is registered for the metrics API.
-    const isRegistered = await client
-      .resource(API_SERVICES)
-      .get("", METRICS_API)
-      .then(({ spec }) => Boolean(spec?.service))
-      .catch(() => false);
-    return isRegistered
-      ? "the server is currently unable to handle the request (get pods.metrics.k8s.io)"
-      : notServedMessage("pods.metrics.k8s.io");
+  /** Collects what the plan needs to know about the target, including its metrics. Also registers its selector. */
+  async function observeTarget(hpa: Autoscaler, scale: ScaleObject): Promise<ScaleTarget> {
+    const selector: string = scale.status?.selector ?? "";
+    const { namespace = "" } = hpa.metadata;
+    const selectorFault = selector === "" ? undefined : registerSelector(hpa, selector);
+    const targetState = { features, replicas: scale.spec?.replicas ?? 0, selector, selectorFault };
+
+    const metricSpecs = needsMetrics(hpa, targetState) ? (hpa.spec.metrics ?? []) : [];
+    const needsPodMetrics = metricSpecs.some(({ resource, containerResource }) => resource ?? containerResource);
+    const metrics = needsPodMetrics ? await fetchPodMetrics(client, namespace, selector) : [];
+    const adapterResponses = await fetchAdapterMetrics(metricSpecs, namespace, selector);
+
+    const running = scale.status?.replicas ?? 0;
+    const parsedSelector = selectors.get(keyOf(hpa));
+    const selectedPods = parsedSelector ? selectPods(namespace, parsedSelector) : [];
+    return { ...targetState, metrics, answers: adapterResponses, running, pods: selectedPods };
   }
 
   /**
@@ -176,37 +215,15 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   async function syncTarget(hpa: Autoscaler): Promise<AutoscalerPlan> {
     let target: ResourceScale;
     try {
-      target = await fetchScale(hpa);
+      target = await fetchScale(deps, hpa);
     } catch (error) {
       return planWithoutScale(hpa, errorMessage(error), clock.now());
     }
-    const selector: string = target.scale.status?.selector ?? "";
-    const { namespace = "" } = hpa.metadata;
-    const key = keyOf(hpa);
-    const targetState = {
-      features,
-      replicas: target.scale.spec?.replicas ?? 0,
-      selector,
-      selectorFault: selector === "" ? undefined : registerSelector(hpa, selector),
-    };
-    const metricSpecs = needsMetrics(hpa, targetState) ? (hpa.spec.metrics ?? []) : [];
-    const metrics = metricSpecs.some(({ resource, containerResource }) => resource ?? containerResource)
-      ? await fetchPodMetrics(namespace, selector)
-      : [];
-    const adapterResponses = await fetchAdapterMetrics(metricSpecs, namespace, selector);
-    const running = target.scale.status?.replicas ?? 0;
-    const parsedSelector = selectors.get(key);
-    const selectedPods = parsedSelector
-      ? pods.list(namespace).filter((pod) => parsedSelector.matches(pod.metadata.labels ?? {}))
-      : [];
-    let result = plan(
-      hpa,
-      { ...targetState, metrics, answers: adapterResponses, running, pods: selectedPods },
-      clock.now(),
-      histories.get(key),
-    );
+
+    const observedTarget = await observeTarget(hpa, target.scale);
+    let result = plan(hpa, observedTarget, clock.now(), histories.get(keyOf(hpa)));
     if (result.rescale) {
-      const resizeError = await resize(target, result.rescale.replicas);
+      const resizeError = await resize(client, target, result.rescale.replicas);
       result = planAfterRescale(hpa, result, resizeError, clock.now(), features);
     }
     if (!features.HPAGeneration) return result;
@@ -220,7 +237,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
       if (!hpa) return undefined;
       const { status, events, history, waits } = await syncTarget(hpa);
       if (history) histories.set(key, history);
-      await writeStatus(hpa, status);
+      await writeStatus(deps, hpa, status);
       for (const { type, reason, message } of events) recorder.event(withGvk(hpa, GVK), type, reason, message);
       // If the next sync may decide differently, "scheduled" lets a fast-forwarding clock advance to it.
       return { requeueAfterMs: SYNC_MS, periodic: waits ? "scheduled" : "periodic" };

@@ -70,6 +70,35 @@ export function activeDeadlineAt(job: Job): number | undefined {
     : startedAt + milliseconds(job.spec.activeDeadlineSeconds);
 }
 
+const failureTargetCondition = (reason: string, message: string, now: number): JobCondition =>
+  condition("FailureTarget", "True", reason, message, now);
+
+/** Returns the condition that ends an Indexed Job because of its failed indexes or its success policy, if any. */
+function indexedFinishCondition(
+  job: Job,
+  indexes: NonNullable<Survey["indexes"]>,
+  now: number,
+): JobCondition | undefined {
+  const completions = job.spec.completions ?? 0;
+  if (indexes.failed) {
+    const { maxFailedIndexes } = job.spec;
+    const failedCount = indexes.failed.total;
+    if (maxFailedIndexes !== undefined && failedCount > maxFailedIndexes)
+      return failureTargetCondition(
+        "MaxFailedIndexesExceeded",
+        "Job has exceeded the specified maximal number of failed indexes",
+        now,
+      );
+    if (failedCount > 0 && failedCount + indexes.succeeded.total >= completions)
+      return failureTargetCondition("FailedIndexes", "Job has failed indexes", now);
+  }
+
+  const successMessage = matchSuccessPolicy(job.spec.successPolicy, completions, indexes.succeeded);
+  return successMessage === undefined
+    ? undefined
+    : condition("SuccessCriteriaMet", "True", "SuccessPolicy", successMessage, now);
+}
+
 /**
  * Returns the condition that ends the Job before it reaches its `completions`, if any. The checks run in upstream's
  * order: existing conditions, failures, and then the success policy.
@@ -79,34 +108,21 @@ export function earlyFinishCondition(
   { pods, failed, indexes }: Survey,
   now: number,
 ): JobCondition | undefined {
-  const failure = (reason: string, message: string): JobCondition =>
-    condition("FailureTarget", "True", reason, message, now);
   const successCriteriaMet = findCondition(job, "SuccessCriteriaMet");
   if (isTrue(successCriteriaMet)) return successCriteriaMet;
   const failureTarget = findCondition(job, "FailureTarget");
   if (isTrue(failureTarget))
     return condition("Failed", "True", failureTarget.reason ?? "", failureTarget.message ?? "", now);
+
   const message = podFailurePolicyMessage(job, pods);
-  if (message !== undefined) return failure("PodFailurePolicy", message);
+  if (message !== undefined) return failureTargetCondition("PodFailurePolicy", message, now);
   if (failed > (job.spec.backoffLimit ?? 0) || restartsExceedLimit(job, pods))
-    return failure("BackoffLimitExceeded", "Job has reached the specified backoff limit");
+    return failureTargetCondition("BackoffLimitExceeded", "Job has reached the specified backoff limit", now);
   const deadlineAt = activeDeadlineAt(job);
   if (deadlineAt !== undefined && now >= deadlineAt)
-    return failure("DeadlineExceeded", "Job was active longer than specified deadline");
-  if (!indexes) return undefined;
-  const completions = job.spec.completions ?? 0;
-  if (indexes.failed) {
-    const { maxFailedIndexes: max } = job.spec;
-    const count = indexes.failed.total;
-    if (max !== undefined && count > max)
-      return failure("MaxFailedIndexesExceeded", "Job has exceeded the specified maximal number of failed indexes");
-    if (count > 0 && count + indexes.succeeded.total >= completions)
-      return failure("FailedIndexes", "Job has failed indexes");
-  }
-  const successMessage = matchSuccessPolicy(job.spec.successPolicy, completions, indexes.succeeded);
-  return successMessage === undefined
-    ? undefined
-    : condition("SuccessCriteriaMet", "True", "SuccessPolicy", successMessage, now);
+    return failureTargetCondition("DeadlineExceeded", "Job was active longer than specified deadline", now);
+
+  return indexes ? indexedFinishCondition(job, indexes, now) : undefined;
 }
 
 /**
@@ -129,30 +145,33 @@ export interface JobPlan {
 
 const EMPTY_PLAN: JobPlan = { delete: [], create: 0 };
 
+/** Keeps one pod for each valid completion index. All other pods are surplus. */
+function keepOnePodPerIndex(job: Job, active: readonly Pod[]): { surplus: Pod[]; kept: Pod[] } {
+  const surplus: Pod[] = [];
+  const byIndex = new Map<number, Pod[]>();
+  for (const pod of active) {
+    const index = completionIndex(pod);
+    if (!isValidIndex(index, job)) surplus.push(pod);
+    else byIndex.set(index, [...(byIndex.get(index) ?? []), pod]);
+  }
+
+  const kept: Pod[] = [];
+  for (const [, podsAtIndex] of [...byIndex].sort(([a], [b]) => a - b)) {
+    const ranked = podsAtIndex.length > 1 ? sortPodsForDeletion(podsAtIndex) : podsAtIndex;
+    surplus.push(...ranked.slice(0, -1));
+    kept.push(ranked.at(-1) as Pod);
+  }
+  return { surplus, kept };
+}
+
 /**
  * Selects at least `atLeast` pods to delete. For an Indexed Job, the result starts with all pods whose index is invalid
  * or duplicated.
  */
 function selectPodsToDelete(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
-  const pods: Pod[] = [];
-  let remaining = active;
-  if (isIndexed(job)) {
-    const byIndex = new Map<number, Pod[]>();
-    for (const pod of active) {
-      const index = completionIndex(pod);
-      if (!isValidIndex(index, job)) pods.push(pod);
-      else byIndex.set(index, [...(byIndex.get(index) ?? []), pod]);
-    }
-    const kept: Pod[] = [];
-    for (const [, podsAtIndex] of [...byIndex].sort(([a], [b]) => a - b)) {
-      const ranked = podsAtIndex.length > 1 ? sortPodsForDeletion(podsAtIndex) : podsAtIndex;
-      pods.push(...ranked.slice(0, -1));
-      kept.push(ranked.at(-1) as Pod);
-    }
-    remaining = kept;
-  }
-  if (pods.length >= atLeast) return pods;
-  return [...pods, ...sortPodsForDeletion(remaining).slice(0, atLeast - pods.length)];
+  const { surplus, kept } = isIndexed(job) ? keepOnePodPerIndex(job, active) : { surplus: [], kept: active };
+  if (surplus.length >= atLeast) return surplus;
+  return [...surplus, ...sortPodsForDeletion(kept).slice(0, atLeast - surplus.length)];
 }
 
 function desiredActiveCount(job: Job, { succeeded, active }: Survey): number {
@@ -174,27 +193,36 @@ function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: numb
   return unavailableIndexes.missing(count, job.spec.completions ?? 0);
 }
 
-/** Plans the next step of an unfinished Job. If pods must be deleted, creations wait for the next sync. */
-export function plan(job: Job, survey: Survey, now: number): JobPlan {
-  const { active } = survey;
-  if (job.spec.suspend) return { delete: selectPodsToDelete(job, active, active.length), create: 0 };
-  const wanted = desiredActiveCount(job, survey);
-  const podsToDelete = selectPodsToDelete(job, active, Math.max(0, active.length - wanted)).slice(0, MAX_PODS_PER_SYNC);
-  if (podsToDelete.length > 0) return { delete: podsToDelete, create: 0 };
-  const missingCount = Math.min(
-    wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0),
-    MAX_PODS_PER_SYNC,
-  );
-  if (missingCount <= 0) return EMPTY_PLAN;
-  const hasBackoffPerIndex = survey.indexes?.failed !== undefined;
-  const backoffMs = hasBackoffPerIndex ? 0 : remainingTime(survey.record, now);
-  if (backoffMs > 0) return { ...EMPTY_PLAN, waitMs: backoffMs };
-  if (!isIndexed(job)) return { delete: [], create: missingCount };
-  const indexes = pendingIndexes(job, survey, missingCount);
-  if (!hasBackoffPerIndex) return { delete: [], create: indexes.length, indexes };
+/** Plans pods for the indexes whose own backoff has expired. If there are none, waits for the first to expire. */
+function planDueIndexes(indexes: readonly number[], survey: Survey, now: number): JobPlan {
   const delays = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaitingReplacement.get(index), now));
   const dueIndexes = indexes.filter((_, i) => delays[i] === 0);
   return dueIndexes.length === 0 && delays.length > 0
     ? { ...EMPTY_PLAN, waitMs: Math.min(...delays) }
     : { delete: [], create: dueIndexes.length, indexes: dueIndexes };
+}
+
+/** Plans the next step of an unfinished Job. If pods must be deleted, creations wait for the next sync. */
+export function plan(job: Job, survey: Survey, now: number): JobPlan {
+  const { active } = survey;
+  if (job.spec.suspend) return { delete: selectPodsToDelete(job, active, active.length), create: 0 };
+
+  const wanted = desiredActiveCount(job, survey);
+  const podsToDelete = selectPodsToDelete(job, active, Math.max(0, active.length - wanted)).slice(0, MAX_PODS_PER_SYNC);
+  if (podsToDelete.length > 0) return { delete: podsToDelete, create: 0 };
+
+  const missingCount = Math.min(
+    wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0),
+    MAX_PODS_PER_SYNC,
+  );
+  if (missingCount <= 0) return EMPTY_PLAN;
+
+  const hasBackoffPerIndex = survey.indexes?.failed !== undefined;
+  const backoffMs = hasBackoffPerIndex ? 0 : remainingTime(survey.record, now);
+  if (backoffMs > 0) return { ...EMPTY_PLAN, waitMs: backoffMs };
+
+  if (!isIndexed(job)) return { delete: [], create: missingCount };
+  const indexes = pendingIndexes(job, survey, missingCount);
+  if (!hasBackoffPerIndex) return { delete: [], create: indexes.length, indexes };
+  return planDueIndexes(indexes, survey, now);
 }

@@ -3,7 +3,7 @@
  * status.
  */
 import { isJobFinished } from "../../api/kinds/batch/job/conditions.js";
-import type { JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
+import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v1.js";
 import { JOBS, type Job, PODS, splitKey, withGvk } from "../../client/api.js";
 import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
@@ -14,13 +14,60 @@ import { explainFinishedJob, explainRunningJob } from "./explanations.js";
 import { createJobPods, type ManagedPods } from "./manage-pods.js";
 import { JOB } from "./new-pod.js";
 import { activeDeadlineAt, condition, earlyFinishCondition, isComplete, plan } from "./plan.js";
-import { surveyPods } from "./survey.js";
+import { type Survey, surveyPods } from "./survey.js";
 import { planTracking, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
 
 /** Whether another controller manages the Job. */
 export const isManagedElsewhere = (job: Job): boolean =>
   (job.spec.managedBy ?? "kubernetes.io/job-controller") !== "kubernetes.io/job-controller";
+
+/** The state of a Job after a sync has created or deleted its pods. */
+interface JobProgress {
+  readonly status: JobStatus;
+  readonly podCounts: ManagedPods;
+  /** The condition that ends the Job. Absent while the Job continues. */
+  readonly finishCondition?: JobCondition;
+  /** The remaining backoff before pods may be created. */
+  readonly waitMs?: number;
+}
+
+/** Copies the status of a Job, and fills in the fields that a new Job lacks. */
+function initializedStatus(job: Job, now: number): JobStatus {
+  const status: JobStatus = { ...job.status, uncountedTerminatedPods: job.status?.uncountedTerminatedPods ?? {} };
+  if (!status.startTime && !job.spec.suspend) status.startTime = timestamp(now);
+  return status;
+}
+
+function completionCondition(job: Job, succeeded: number, active: number, now: number): JobCondition | undefined {
+  if (!isComplete(job, succeeded, active)) return undefined;
+  return condition(
+    "SuccessCriteriaMet",
+    "True",
+    "CompletionsReached",
+    "Reached expected number of succeeded pods",
+    now,
+  );
+}
+
+/** A Job that is being deleted neither creates nor deletes pods, but it can still complete. */
+function progressOfTerminatingJob(job: Job, status: JobStatus, survey: Survey, now: number): JobProgress {
+  const podCounts: ManagedPods = {
+    active: survey.active.length,
+    ready: survey.ready,
+    terminating: survey.terminating,
+    failure: undefined,
+  };
+  return { status, podCounts, finishCondition: completionCondition(job, survey.succeeded, podCounts.active, now) };
+}
+
+/** Requeues a Job when its backoff ends or its active deadline passes, whichever comes first. */
+function nextSync(job: Job, { status, finishCondition, waitMs }: JobProgress, now: number): ReconcileResult {
+  const deadlineAt = activeDeadlineAt({ ...job, status });
+  const untilDeadlineMs = deadlineAt === undefined || finishCondition ? undefined : deadlineAt - now;
+  const delays = [waitMs, untilDeadlineMs].filter((ms) => ms !== undefined);
+  return delays.length > 0 ? { requeueAfterMs: Math.min(...delays) } : undefined;
+}
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const jobs = deps.informers.informer(JOBS);
@@ -50,6 +97,27 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     return { ...rest, conditions, ...(job.spec.suspend ? {} : { startTime: timestamp(now) }) };
   };
 
+  /** Deletes the active pods of a Job that ends before it reaches its `completions`. */
+  async function finishEarly(
+    job: Job,
+    status: JobStatus,
+    survey: Survey,
+    finishCondition: JobCondition,
+  ): Promise<JobProgress> {
+    const podCounts = await jobPods.remove(job, survey, survey.active, /* removeFinalizer */ false);
+    // The Job is not finished until its active pods are deleted.
+    return podCounts.active > 0 ? { status, podCounts } : { status, podCounts, finishCondition };
+  }
+
+  /** Creates or deletes pods as planned, and then checks whether the Job is complete. */
+  async function managePods(job: Job, status: JobStatus, survey: Survey, now: number): Promise<JobProgress> {
+    const podPlan = plan({ ...job, status }, survey, now);
+    const podCounts = await jobPods.manage(job, survey, podPlan);
+    const finishCondition = completionCondition(job, survey.succeeded, podCounts.active, now);
+    const nextStatus = finishCondition ? status : syncSuspendedCondition(job, status, now);
+    return { status: nextStatus, podCounts, finishCondition, waitMs: podPlan.waitMs };
+  }
+
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
     const job = jobs.get(namespace, name);
@@ -59,55 +127,29 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       return;
     }
     if (isManagedElsewhere(job)) return;
+
     const survey = surveyPods(job, await jobPods.list(job), backoffRecords.get(key) ?? NO_FAILURES);
     const now = deps.clock.now();
-    let status: JobStatus = { ...job.status, uncountedTerminatedPods: job.status?.uncountedTerminatedPods ?? {} };
-    if (!status.startTime && !job.spec.suspend) status.startTime = timestamp(now);
-    const startedJob: Job = { ...job, status };
+    const initialStatus = initializedStatus(job, now);
+    const earlyFinish = earlyFinishCondition({ ...job, status: initialStatus }, survey, now);
 
-    let finishCondition = earlyFinishCondition(startedJob, survey, now);
-    let podCounts: ManagedPods = {
-      active: survey.active.length,
-      ready: survey.ready,
-      terminating: survey.terminating,
-      failure: undefined,
-    };
-    let waitMs: number | undefined;
-    if (finishCondition) {
-      podCounts = await jobPods.remove(job, survey, survey.active, false);
-      // The Job is not finished until its active pods are deleted.
-      if (podCounts.active > 0) finishCondition = undefined;
-    } else {
-      const managesPods = !job.metadata.deletionTimestamp;
-      if (managesPods) {
-        const podPlan = plan(startedJob, survey, now);
-        podCounts = await jobPods.manage(job, survey, podPlan);
-        waitMs = podPlan.waitMs;
-      }
-      if (isComplete(job, survey.succeeded, podCounts.active))
-        finishCondition = condition(
-          "SuccessCriteriaMet",
-          "True",
-          "CompletionsReached",
-          "Reached expected number of succeeded pods",
-          now,
-        );
-      else if (managesPods) status = syncSuspendedCondition(job, status, now);
-    }
+    let progress: JobProgress;
+    if (earlyFinish) progress = await finishEarly(job, initialStatus, survey, earlyFinish);
+    else if (job.metadata.deletionTimestamp) progress = progressOfTerminatingJob(job, initialStatus, survey, now);
+    else progress = await managePods(job, initialStatus, survey, now);
+    const { podCounts, finishCondition, waitMs } = progress;
     deps.notes.record(
       key,
       finishCondition ? undefined : explainRunningJob(job, survey, now, waitMs, podCounts.failure),
     );
-    status = { ...status, active: podCounts.active, ready: podCounts.ready, terminating: podCounts.terminating };
+
+    const { active, ready, terminating } = podCounts;
+    const status: JobStatus = { ...progress.status, active, ready, terminating };
     const trackingPlan = planTracking({ ...job, status }, status, survey, finishCondition, now);
     await trackStatus(job, survey, trackingPlan, () => backoffRecords.set(key, survey.record)).catch(
       ignoreErrors(isNotFound),
     );
     if (podCounts.failure !== undefined) throw podCounts.failure;
-    const deadlineAt = activeDeadlineAt({ ...job, status });
-    const delays = [waitMs, deadlineAt === undefined || finishCondition ? undefined : deadlineAt - now].filter(
-      (ms) => ms !== undefined,
-    );
-    return delays.length > 0 ? { requeueAfterMs: Math.min(...delays) } : undefined;
+    return nextSync(job, progress, now);
   };
 }

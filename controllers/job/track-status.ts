@@ -17,6 +17,19 @@ function omitZeroValues(status: JobStatus): JobStatus {
   return { ...rest, ...(active ? { active } : {}), ...(succeeded ? { succeeded } : {}), ...(failed ? { failed } : {}) };
 }
 
+/** Returns the UIDs of the pods that still have the finalizer. `results` has an entry for each of `podsToRelease`. */
+function uidsStillTracked(
+  pods: readonly Pod[],
+  podsToRelease: readonly Pod[],
+  results: readonly PromiseSettledResult<unknown>[],
+): Set<string> {
+  const uidsWithFinalizer = trackedUids(pods);
+  for (const [i, pod] of podsToRelease.entries()) {
+    if (results[i]?.status === "fulfilled") uidsWithFinalizer.delete(pod.metadata.uid ?? "");
+  }
+  return uidsWithFinalizer;
+}
+
 type RecordJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string) => void;
 
 /**
@@ -46,17 +59,18 @@ export function createStatusTracker(
   };
 
   const recordFinish = (job: Job, { type, reason = "", message = "" }: JobCondition): void => {
-    if (type !== "Complete") recordEvent(job, "Warning", reason, message);
-    else {
-      if (job.spec.completions !== undefined && (job.status?.succeeded ?? 0) > job.spec.completions)
-        recordEvent(
-          job,
-          "Warning",
-          "TooManySucceededPods",
-          "Too many succeeded pods running after completion count reached",
-        );
-      recordEvent(job, "Normal", "Completed", "Job completed");
+    if (type !== "Complete") {
+      recordEvent(job, "Warning", reason, message);
+      return;
     }
+    if (job.spec.completions !== undefined && (job.status?.succeeded ?? 0) > job.spec.completions)
+      recordEvent(
+        job,
+        "Warning",
+        "TooManySucceededPods",
+        "Too many succeeded pods running after completion count reached",
+      );
+    recordEvent(job, "Normal", "Completed", "Job completed");
   };
 
   return async (job, survey, { status, podsToRelease, final, hasMore }, onSaved) => {
@@ -71,18 +85,18 @@ export function createStatusTracker(
       storedStatus = normalized;
       return current !== previous;
     };
+
     const wasWritten = await saveIfChanged(status);
     if (wasWritten) onSaved();
+
     const results = await Promise.allSettled(podsToRelease.map((pod) => removeTrackingFinalizer(podClient, pod)));
-    const uidsWithFinalizer = trackedUids(survey.pods);
-    for (const [i, pod] of podsToRelease.entries())
-      if (results[i]?.status === "fulfilled") uidsWithFinalizer.delete(pod.metadata.uid ?? "");
-    const countedStatus = countReleasedPods(status, uidsWithFinalizer);
+    const countedStatus = countReleasedPods(status, uidsStillTracked(survey.pods, podsToRelease, results));
     const failure = firstFailure(results);
     if (failure !== undefined) {
       await saveIfChanged(countedStatus);
       throw failure;
     }
+
     const finishedStatus =
       final && !hasMore ? addTerminalCondition(countedStatus, final, status.terminating ?? 0) : undefined;
     await saveIfChanged(finishedStatus ?? countedStatus);

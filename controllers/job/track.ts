@@ -72,6 +72,68 @@ function canRemoveFinalizer(
   return index === undefined || survey.indexes?.awaitingReplacement.get(index)?.metadata.uid !== pod.metadata.uid;
 }
 
+/** Collects the successes and failures that the next status write records. */
+class FinishedPodBatch {
+  readonly succeededUids: string[];
+  readonly failedUids: string[];
+  readonly succeededIndexes: number[] = [];
+  hasNewEntries = false;
+
+  /** Starts with the UIDs that `status` already lists as uncounted. */
+  constructor(
+    private readonly job: Job,
+    private readonly survey: Survey,
+    status: JobStatus,
+  ) {
+    this.succeededUids = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
+    this.failedUids = [...(status.uncountedTerminatedPods?.failed ?? [])];
+  }
+
+  get isFull(): boolean {
+    return this.succeededIndexes.length + this.succeededUids.length + this.failedUids.length >= MAX_UNCOUNTED;
+  }
+
+  /** Records a success unless it is already known. `listedUids` are the uncounted successes in the stored status. */
+  addSuccess(pod: Pod, listedUids: ReadonlySet<string>): void {
+    if (isIndexed(this.job)) {
+      // An Indexed Job records the pod's index instead of its UID. An index is stored only once, so the success cannot
+      // be counted twice.
+      const index = completionIndex(pod);
+      if (!isValidIndex(index, this.job) || this.survey.indexes?.previouslySucceeded.has(index)) return;
+      this.succeededIndexes.push(index);
+    } else {
+      if (listedUids.has(uidOf(pod))) return;
+      this.succeededUids.push(uidOf(pod));
+    }
+    this.hasNewEntries = true;
+  }
+
+  /** Records a failure, unless the pod's index is invalid or the pod failure policy ignores the failure. */
+  addFailure(pod: Pod): void {
+    if (isIndexed(this.job) && !isValidIndex(completionIndex(pod), this.job)) return;
+    if (!matchPodFailurePolicy(this.job.spec.podFailurePolicy, pod).countsTowardLimit) return;
+    this.failedUids.push(uidOf(pod));
+    this.hasNewEntries = true;
+  }
+}
+
+/** Lists the UIDs of a batch in `uncountedTerminatedPods`. Returns `status` itself if the batch has nothing new. */
+function withUncountedPods(status: JobStatus, batch: FinishedPodBatch): JobStatus {
+  if (!batch.hasNewEntries) return status;
+  const { succeededUids: succeeded, failedUids: failed } = batch;
+  return {
+    ...status,
+    uncountedTerminatedPods: {
+      ...(succeeded.length > 0 ? { succeeded } : {}),
+      ...(failed.length > 0 ? { failed } : {}),
+    },
+  };
+}
+
+/** Pods without an index come first. */
+const sortByCompletionIndex = (pods: readonly Pod[]): Pod[] =>
+  [...pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1));
+
 /** Plans the status update and finalizer removals. `finishCondition` is the condition that ends the Job, if any. */
 export function planTracking(
   job: Job,
@@ -80,68 +142,40 @@ export function planTracking(
   finishCondition: JobCondition | undefined,
   now: number,
 ): TrackingPlan {
-  const indexed = isIndexed(job);
-  const pods = indexed
-    ? [...survey.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1))
-    : survey.pods;
-  let status = countReleasedPods(initialStatus, trackedUids(pods));
-  const succeeded = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
-  const failed = [...(status.uncountedTerminatedPods?.failed ?? [])];
+  const pods = isIndexed(job) ? sortByCompletionIndex(survey.pods) : survey.pods;
+  const countedStatus = countReleasedPods(initialStatus, trackedUids(pods));
   const alreadyListed = {
     succeeded: new Set(initialStatus.uncountedTerminatedPods?.succeeded),
     failed: new Set(initialStatus.uncountedTerminatedPods?.failed),
   };
-  const succeededIndexes: number[] = [];
+  const hasJobFailed = finishCondition !== undefined && finishCondition.type !== "SuccessCriteriaMet";
+
+  const batch = new FinishedPodBatch(job, survey, countedStatus);
+  const recordOutcome = (pod: Pod, isFailed: boolean): void => {
+    if (alreadyListed.failed.has(uidOf(pod))) return;
+    if (isPodSucceeded(pod)) batch.addSuccess(pod, alreadyListed.succeeded);
+    // If the Job itself has failed, the pods that are still running also count as failures.
+    else if (isFailed || hasJobFailed) batch.addFailure(pod);
+  };
+
   const podsToRelease: Pod[] = [];
-  let changed = false;
-  let hasMore = false;
   for (const pod of pods) {
     if (!isTracked(pod)) continue;
     const isFailed = isPodFailed(pod, job);
     if (!canRemoveFinalizer(job, pod, survey, finishCondition, isFailed)) continue;
     podsToRelease.push(pod);
-    const uid = uidOf(pod);
-    const index = completionIndex(pod);
-    const hasValidIndex = !indexed || isValidIndex(index, job);
-    if (isPodSucceeded(pod) && !alreadyListed.failed.has(uid)) {
-      // An Indexed Job records the pod's index instead of its UID. An index is stored only once, so the success cannot
-      // be counted twice.
-      if (indexed && hasValidIndex && index !== undefined && !survey.indexes?.previouslySucceeded.has(index)) {
-        succeededIndexes.push(index);
-        changed = true;
-      } else if (!indexed && !alreadyListed.succeeded.has(uid)) {
-        succeeded.push(uid);
-        changed = true;
-      }
-    } else if (
-      (isFailed || (finishCondition && finishCondition.type !== "SuccessCriteriaMet")) &&
-      !alreadyListed.failed.has(uid) &&
-      hasValidIndex
-    ) {
-      // Count a failure. If the Job itself has failed, this includes the pods that are still running.
-      if (matchPodFailurePolicy(job.spec.podFailurePolicy, pod).countsTowardLimit) {
-        failed.push(uid);
-        changed = true;
-      }
-    }
-    if (succeededIndexes.length + succeeded.length + failed.length >= MAX_UNCOUNTED) {
-      hasMore = true;
-      break;
-    }
+    recordOutcome(pod, isFailed);
+    if (batch.isFull) break;
   }
-  if (changed)
-    status = {
-      ...status,
-      uncountedTerminatedPods: {
-        ...(succeeded.length > 0 ? { succeeded } : {}),
-        ...(failed.length > 0 ? { failed } : {}),
-      },
-    };
-  if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, succeededIndexes);
+  const hasMore = podsToRelease.length > 0 && batch.isFull;
+
+  let status = withUncountedPods(countedStatus, batch);
+  if (isIndexed(job) && survey.indexes) status = withIndexes(status, survey.indexes, batch.succeededIndexes);
   const [statusWithCondition, final] = addInterimCondition(status, finishCondition, now);
   return { status: statusWithCondition, podsToRelease, ...(final ? { final } : {}), hasMore };
 }
 
+/** Records the succeeded and failed indexes of an Indexed Job. Returns `status` itself if nothing changes. */
 function withIndexes(
   status: JobStatus,
   { succeeded, failed }: NonNullable<Survey["indexes"]>,

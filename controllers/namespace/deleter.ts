@@ -26,7 +26,15 @@ interface ResourcesDeleter {
   report(namespace: Namespace, content: RemainingContent): Promise<void>;
   /** Removes the finalizer, which lets the namespace be deleted. */
   finalize(namespace: Namespace): Promise<void>;
+  /** Removes the journal's note that explains why the namespace is still terminating. */
   forget(namespace: string): void;
+}
+
+/** Increments the count of each finalizer once for every object that has it. */
+function addFinalizerCounts(counts: Map<string, number>, objects: readonly ApiObject[]): void {
+  for (const object of objects) {
+    for (const finalizer of object.metadata.finalizers ?? []) counts.set(finalizer, (counts.get(finalizer) ?? 0) + 1);
+  }
 }
 
 export function createResourcesDeleter(ctx: ControllerContext, client: Client): ResourcesDeleter {
@@ -90,9 +98,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
           remaining.set(`${resource.resource}.${resource.group}`, remainingObjects.length);
         for (const object of remainingObjects.slice(0, MAX_NAMES_SHOWN))
           examples.push({ kind: resource.kind, namespace, name: object.metadata.name ?? "" });
-        for (const object of remainingObjects)
-          for (const finalizer of object.metadata.finalizers ?? [])
-            finalizers.set(finalizer, (finalizers.get(finalizer) ?? 0) + 1);
+        addFinalizerCounts(finalizers, remainingObjects);
       }),
     );
     notes.record(namespace, explainTerminatingNamespace(namespace, examples, errors));

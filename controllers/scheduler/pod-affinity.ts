@@ -28,7 +28,9 @@ export function affinityTerm(term: PodAffinityTerm, owner: Pod, namespaceLabels:
     topologyKey: term.topologyKey,
     matches(pod) {
       const namespace = pod.metadata.namespace ?? "";
-      if (!namespaces.has(namespace) && !namespaceSelector?.matches(namespaceLabels(namespace) ?? {})) return false;
+      const isInSelectedNamespace =
+        namespaces.has(namespace) || namespaceSelector?.matches(namespaceLabels(namespace) ?? {});
+      if (!isInSelectedNamespace) return false;
       return selector.matches(pod.metadata.labels ?? {});
     },
   };
@@ -54,60 +56,104 @@ const incrementDomain = (counts: Map<string, number>, node: NodeInfo, key: strin
   if (value !== undefined) counts.set(pairOf(key, value), (counts.get(pairOf(key, value)) ?? 0) + 1);
 };
 
+/** For each topology pair, counts the anti-affinity terms of existing pods that match the incoming pod. */
+function countExistingAntiAffinity(
+  incomingPod: Pod,
+  cluster: ClusterInfo,
+  namespaceLabels: NamespaceLabels,
+): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { node, info: other } of cluster.withAntiAffinity.values()) {
+    for (const termSpec of other.antiAffinity) {
+      const term = affinityTerm(termSpec, other.pod, namespaceLabels);
+      if (term.matches(incomingPod)) incrementDomain(counts, node, term.topologyKey);
+    }
+  }
+  return counts;
+}
+
+/** For each topology pair, counts the existing pods that match all of the terms. */
+function countAffinityMatches(terms: readonly AffinityTerm[], cluster: ClusterInfo): Map<string, number> {
+  const counts = new Map<string, number>();
+  if (terms.length === 0) return counts;
+  for (const node of cluster.nodes) {
+    for (const { pod } of node.pods.values()) {
+      if (!terms.every((term) => term.matches(pod))) continue;
+      for (const term of terms) incrementDomain(counts, node, term.topologyKey);
+    }
+  }
+  return counts;
+}
+
+/** For each topology pair, counts the matches between existing pods and individual terms. */
+function countAntiAffinityMatches(terms: readonly AffinityTerm[], cluster: ClusterInfo): Map<string, number> {
+  const counts = new Map<string, number>();
+  if (terms.length === 0) return counts;
+  for (const node of cluster.nodes) {
+    for (const { pod } of node.pods.values()) {
+      for (const term of terms) {
+        if (term.matches(pod)) incrementDomain(counts, node, term.topologyKey);
+      }
+    }
+  }
+  return counts;
+}
+
 /** Computes the PreFilter state for inter-pod affinity. Returns undefined if no affinity applies. */
 export function affinityState(
   info: PodInfo,
   cluster: ClusterInfo,
   namespaceLabels: NamespaceLabels,
 ): AffinityState | undefined {
-  const existingAntiAffinityCounts = new Map<string, number>();
-  for (const { node, info: other } of cluster.withAntiAffinity.values())
-    for (const termSpec of other.antiAffinity) {
-      const term = affinityTerm(termSpec, other.pod, namespaceLabels);
-      if (term.matches(info.pod)) incrementDomain(existingAntiAffinityCounts, node, term.topologyKey);
-    }
+  const existingAntiAffinityCounts = countExistingAntiAffinity(info.pod, cluster, namespaceLabels);
   if (existingAntiAffinityCounts.size === 0 && info.affinity.length === 0 && info.antiAffinity.length === 0)
     return undefined;
+
   const affinity = info.affinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
   const antiAffinity = info.antiAffinity.map((term) => affinityTerm(term, info.pod, namespaceLabels));
-  const affinityCounts = new Map<string, number>();
-  const antiAffinityCounts = new Map<string, number>();
-  if (affinity.length || antiAffinity.length)
-    for (const node of cluster.nodes)
-      for (const { pod } of node.pods.values()) {
-        if (affinity.length && affinity.every((term) => term.matches(pod)))
-          for (const term of affinity) incrementDomain(affinityCounts, node, term.topologyKey);
-        for (const term of antiAffinity)
-          if (term.matches(pod)) incrementDomain(antiAffinityCounts, node, term.topologyKey);
-      }
   return {
     affinity,
     antiAffinity,
-    affinityCounts,
-    antiAffinityCounts,
+    affinityCounts: countAffinityMatches(affinity, cluster),
+    antiAffinityCounts: countAntiAffinityMatches(antiAffinity, cluster),
     existingAntiAffinityCounts,
     matchesOwnAffinity: affinity.every((term) => term.matches(info.pod)),
   };
+}
+
+function satisfiesAffinity(state: AffinityState, node: NodeInfo): boolean {
+  let hasMatchingPods = true;
+  for (const term of state.affinity) {
+    const value = node.labels[term.topologyKey];
+    if (value === undefined) return false;
+    if (!state.affinityCounts.get(pairOf(term.topologyKey, value))) hasMatchingPods = false;
+  }
+  const isFirstOfItsGroup = state.affinityCounts.size === 0 && state.matchesOwnAffinity;
+  return hasMatchingPods || isFirstOfItsGroup;
+}
+
+function violatesAntiAffinity(state: AffinityState, node: NodeInfo): boolean {
+  for (const term of state.antiAffinity) {
+    const value = node.labels[term.topologyKey];
+    if (value !== undefined && state.antiAffinityCounts.get(pairOf(term.topologyKey, value))) return true;
+  }
+  return false;
+}
+
+function violatesExistingAntiAffinity(state: AffinityState, node: NodeInfo): boolean {
+  if (state.existingAntiAffinityCounts.size === 0) return false;
+  for (const [key, value] of Object.entries(node.labels)) {
+    if (state.existingAntiAffinityCounts.get(pairOf(key, value))) return true;
+  }
+  return false;
 }
 
 /** Names the rule that rejects a node. "existing" is the anti-affinity of a pod that is already scheduled. */
 type AffinityVerdict = "fits" | "affinity" | "anti-affinity" | "existing";
 
 export function checkAffinity(state: AffinityState, node: NodeInfo): AffinityVerdict {
-  let hasMatchingPods = true;
-  for (const term of state.affinity) {
-    const value = node.labels[term.topologyKey];
-    if (value === undefined) return "affinity";
-    if (!state.affinityCounts.get(pairOf(term.topologyKey, value))) hasMatchingPods = false;
-  }
-  const isFirstOfItsGroup = state.affinityCounts.size === 0 && state.matchesOwnAffinity;
-  if (!hasMatchingPods && !isFirstOfItsGroup) return "affinity";
-  for (const term of state.antiAffinity) {
-    const value = node.labels[term.topologyKey];
-    if (value !== undefined && state.antiAffinityCounts.get(pairOf(term.topologyKey, value))) return "anti-affinity";
-  }
-  if (state.existingAntiAffinityCounts.size)
-    for (const [key, value] of Object.entries(node.labels))
-      if (state.existingAntiAffinityCounts.get(pairOf(key, value))) return "existing";
+  if (!satisfiesAffinity(state, node)) return "affinity";
+  if (violatesAntiAffinity(state, node)) return "anti-affinity";
+  if (violatesExistingAntiAffinity(state, node)) return "existing";
   return "fits";
 }

@@ -2,7 +2,7 @@
  * Selects preemption victims for an unschedulable pod. Pods are removed from a node only temporarily, for the check.
  * Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption.
  */
-import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import type { PodDisruptionBudget } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -18,11 +18,13 @@ const MIN_CANDIDATE_NODES = 100;
 
 /** Returns the pod's start time, or Infinity if it has not started, so that such a pod sorts as the youngest. */
 const startTimeOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
-/** Sorts pods by descending priority, then by start time. */
-const byImportance = (a: PodInfo, b: PodInfo): number =>
-  b.priority - a.priority ||
-  (startTimeOf(a.pod) === startTimeOf(b.pod) ? 0 : startTimeOf(a.pod) - startTimeOf(b.pod)) ||
-  (a.key < b.key ? -1 : 1);
+
+/** Sorts pods by descending priority, then by start time, then by key. */
+function byImportance(a: PodInfo, b: PodInfo): number {
+  if (a.priority !== b.priority) return b.priority - a.priority;
+  if (startTimeOf(a.pod) !== startTimeOf(b.pod)) return startTimeOf(a.pod) - startTimeOf(b.pod);
+  return a.key < b.key ? -1 : 1;
+}
 
 interface PreemptionCandidate {
   readonly node: NodeInfo;
@@ -62,6 +64,29 @@ function ineligibilityReason(
     : undefined;
 }
 
+interface BudgetAllowance {
+  readonly budget: PodDisruptionBudget;
+  readonly selector: Selector;
+  /** The number of disruptions that remain. Negative once the budget is exceeded. */
+  allowed: number;
+}
+
+/** Subtracts a pod's eviction from every budget that covers the pod. Returns whether one of them is now exceeded. */
+function chargeEviction(pod: Pod, allowances: readonly BudgetAllowance[]): boolean {
+  const { namespace, name = "", labels = {} } = pod.metadata;
+  let isExceeded = false;
+  for (const allowance of allowances) {
+    const { budget, selector } = allowance;
+    const coversPod = budget.metadata.namespace === namespace && !selector.empty && selector.matches(labels);
+    if (!coversPod) continue;
+    // A pod in `disruptedPods` has already been subtracted from the budget's allowed disruptions.
+    if (budget.status?.disruptedPods?.[name] !== undefined) continue;
+    allowance.allowed--;
+    if (allowance.allowed < 0) isExceeded = true;
+  }
+  return isExceeded;
+}
+
 /**
  * Splits pods by whether their eviction would violate a disruption budget, preserving their order. Source:
  * filterPodsWithPDBViolation.
@@ -78,18 +103,10 @@ function splitByBudget(
   const violating: PodInfo[] = [];
   const nonViolating: PodInfo[] = [];
   for (const info of pods) {
-    const { namespace, name = "", labels = {} } = info.pod.metadata;
-    let violated = false;
-    for (const entry of allowances) {
-      if (entry.budget.metadata.namespace !== namespace || entry.selector.empty || !entry.selector.matches(labels))
-        continue;
-      // A pod in `disruptedPods` has already been subtracted from the budget's allowed disruptions.
-      if (entry.budget.status?.disruptedPods?.[name] !== undefined) continue;
-      entry.allowed--;
-      if (entry.allowed < 0) violated = true;
-    }
+    const exceedsBudget = chargeEviction(info.pod, allowances);
+    const { labels = {} } = info.pod.metadata;
     const hasLabels = Object.keys(labels).length > 0;
-    if (violated && hasLabels) violating.push(info);
+    if (exceedsBudget && hasLabels) violating.push(info);
     else nonViolating.push(info);
   }
   return [violating, nonViolating];
@@ -107,6 +124,7 @@ function selectVictims(
   const { cluster } = context;
   const potentialVictims = lowerPriorityPods(info, node).sort(byImportance);
   if (potentialVictims.length === 0) return { reasons: ["No preemption victims found for incoming pod"] };
+
   const removed = new Set(potentialVictims);
   for (const { key } of potentialVictims) cluster.removePod(key);
   const putBack = (other: PodInfo): void => {
@@ -116,6 +134,7 @@ function selectVictims(
   try {
     const verdictWithoutVictims = rerunFilters(info, node, context);
     if ("reasons" in verdictWithoutVictims) return { reasons: verdictWithoutVictims.reasons };
+
     const [violating, nonViolating] = splitByBudget(potentialVictims, context.budgets());
     const victims: PodInfo[] = [];
     let violations = 0;
@@ -145,7 +164,7 @@ const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
   // The sum of the victims' priorities. Adding 2^31 keeps a negative priority from lowering the cost.
   ({ victims }) => victims.reduce((sum, { priority }) => sum + priority + 2 ** 31, 0),
   ({ victims }) => victims.length,
-  // prefer the node whose highest-priority victim started last
+  // Prefer the node whose highest-priority victim started last.
   ({ victims }) => -startTimeOf(victims[0].pod),
 ];
 
@@ -177,6 +196,7 @@ export function preempt(
 ): Preemption {
   const ineligibility = ineligibilityReason(info, rejected, context);
   if (ineligibility) return { message: `preemption: ${ineligibility}`, nomination: "stays" };
+
   const potentialNodes = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
   const maxCandidates = Math.min(
     potentialNodes.length,
@@ -186,12 +206,15 @@ export function preempt(
   const nodeCountByReason = new Map<string, number>();
   for (const node of potentialNodes) {
     const result = selectVictims(info, node, context);
-    if ("reasons" in result)
+    if ("reasons" in result) {
       for (const reason of result.reasons) nodeCountByReason.set(reason, (nodeCountByReason.get(reason) ?? 0) + 1);
-    else candidates.push(result);
+    } else {
+      candidates.push(result);
+    }
     if (candidates.length >= maxCandidates && candidates.some((candidate) => candidate.violations === 0)) break;
   }
   if (candidates.length > 0) return cheapest(candidates);
+
   if (nodeCount > potentialNodes.length)
     nodeCountByReason.set("Preemption is not helpful for scheduling", nodeCount - potentialNodes.length);
   return {

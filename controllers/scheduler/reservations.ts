@@ -13,11 +13,25 @@ import { nameOfClaim } from "./allocator/requests.js";
 import type { ClaimChoice } from "./devices.js";
 import { EXTENDED_CLAIM } from "./extended.js";
 
+/** The subresource name that selects the claim itself. */
+const NO_SUBRESOURCE = "";
 /** Blocks the deletion of a claim until it is deallocated. */
 const FINALIZER = "resource.kubernetes.io/delete-protection";
 
 const isReservedFor = ({ status }: ResourceClaim, pod: Pod): boolean =>
   status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ?? false;
+
+/** Returns undefined if the claim already has the finalizer. */
+function withFinalizer(claim: ResourceClaim): ResourceClaim | undefined {
+  const { finalizers = [] } = claim.metadata;
+  if (finalizers.includes(FINALIZER)) return undefined;
+  return { ...claim, metadata: { ...claim.metadata, finalizers: [...finalizers, FINALIZER] } };
+}
+
+function withoutFinalizer(claim: ResourceClaim): ResourceClaim {
+  const finalizers = claim.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER);
+  return { ...claim, metadata: { ...claim.metadata, finalizers } };
+}
 
 export class DeviceReservations {
   /**
@@ -39,32 +53,29 @@ export class DeviceReservations {
       const claim = mappings ? await this.createClaim(plannedClaim) : plannedClaim;
       names.push(claim.metadata.name ?? "");
       if (isReservedFor(claim, pod)) continue;
-      if (allocation)
-        await this.modify(claim, "", (latest) => {
-          const { finalizers = [] } = latest.metadata;
-          return finalizers.includes(FINALIZER)
-            ? undefined
-            : { ...latest, metadata: { ...latest.metadata, finalizers: [...finalizers, FINALIZER] } };
-        });
-      await this.modify(claim, "status", (latest) => {
-        if (latest.metadata.deletionTimestamp)
-          throw new Error(`claim ${nameOfClaim(claim)} got deleted in the meantime`);
-        if (allocation && latest.status?.allocation)
-          throw new Error(`claim ${nameOfClaim(claim)} got allocated elsewhere in the meantime`);
-        const newAllocation = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
-        const effectiveAllocation = newAllocation ?? latest.status?.allocation;
-        if (!effectiveAllocation)
-          throw new Error(`claim ${nameOfClaim(claim)} got deallocated elsewhere in the meantime`);
-        const { name = "", uid = "" } = pod.metadata;
-        const reservedFor = [
-          ...(latest.status?.reservedFor ?? []),
-          ...(isReservedFor(latest, pod) ? [] : [{ resource: "pods", name, uid }]),
-        ];
-        return { ...latest, status: { ...latest.status, allocation: effectiveAllocation, reservedFor } };
-      });
+      if (allocation) await this.modify(claim, NO_SUBRESOURCE, withFinalizer);
+      await this.modify(claim, "status", (latest) => this.withReservation(latest, pod, allocation));
       if (mappings) await this.updatePodStatus(pod, claim, mappings);
     }
     return names;
+  }
+
+  /**
+   * Adds the pod's reservation, and the allocation if one was planned, to the latest version of a claim. Throws if the
+   * claim has changed in a way that invalidates the plan.
+   */
+  private withReservation(claim: ResourceClaim, pod: Pod, allocation: ClaimChoice["allocation"]): ResourceClaim {
+    if (claim.metadata.deletionTimestamp) throw new Error(`claim ${nameOfClaim(claim)} got deleted in the meantime`);
+    if (allocation && claim.status?.allocation)
+      throw new Error(`claim ${nameOfClaim(claim)} got allocated elsewhere in the meantime`);
+    const newAllocation = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
+    const effectiveAllocation = newAllocation ?? claim.status?.allocation;
+    if (!effectiveAllocation) throw new Error(`claim ${nameOfClaim(claim)} got deallocated elsewhere in the meantime`);
+
+    const { name = "", uid = "" } = pod.metadata;
+    const reservedFor = [...(claim.status?.reservedFor ?? [])];
+    if (!isReservedFor(claim, pod)) reservedFor.push({ resource: "pods", name, uid });
+    return { ...claim, status: { ...claim.status, allocation: effectiveAllocation, reservedFor } };
   }
 
   private async createClaim(plannedClaim: ResourceClaim): Promise<ResourceClaim> {
@@ -94,7 +105,10 @@ export class DeviceReservations {
     await this.client.resource(PODS).modify(namespace, name, withClaimStatus, { subresource: "status" });
   }
 
-  /** Removes the pod's reservations after a failed binding. Its claims stay allocated. */
+  /**
+   * Removes the pod's reservations after a failed binding. Its claims stay allocated, except that a claim created for
+   * extended resources is deleted.
+   */
   async unreserve(pod: Pod, choices: readonly ClaimChoice[]): Promise<void> {
     for (const { claim, mappings } of choices) {
       const created = this.createdClaims.get(claim);
@@ -116,14 +130,7 @@ export class DeviceReservations {
   async deallocate(claim: ResourceClaim): Promise<void> {
     if (claim.metadata.annotations?.[EXTENDED_CLAIM] === "true") {
       const { namespace = "", name = "" } = claim.metadata;
-      const removeFinalizer = (latest: ResourceClaim): ResourceClaim => ({
-        ...latest,
-        metadata: {
-          ...latest.metadata,
-          finalizers: latest.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER),
-        },
-      });
-      await this.modify(claim, "", removeFinalizer).catch(ignoreErrors(isNotFound));
+      await this.modify(claim, NO_SUBRESOURCE, withoutFinalizer).catch(ignoreErrors(isNotFound));
       await this.client.resource(RESOURCE_CLAIMS).delete(namespace, name).catch(ignoreErrors(isNotFound));
       return;
     }
@@ -132,9 +139,7 @@ export class DeviceReservations {
     ).catch(ignoreErrors(isNotFound));
   }
 
-  /**
-   * Modifies a claim, unless it was replaced by one with another UID. An empty `subresource` selects the claim itself.
-   */
+  /** Modifies a claim, unless it was replaced by one with another UID. */
   private async modify(
     claim: ResourceClaim,
     subresource: string,

@@ -11,11 +11,13 @@ import type { Pod } from "../volume/api.js";
 export interface SchedulerResources {
   cpu: number;
   memory: number;
+  /** Ephemeral storage. */
   ephemeral: number;
+  /** Extended resources, huge pages and attachable volumes, by resource name. */
   readonly scalars: Map<string, number>;
 }
 
-/** The default requests that scoring uses for a container without requests. */
+/** The default requests that scoring uses for a container without requests, in millicores and bytes. */
 const DEFAULT_CPU = 100;
 const DEFAULT_MEMORY = 200 * 1024 * 1024;
 
@@ -28,6 +30,7 @@ export const noResources = (): SchedulerResources => ({ cpu: 0, memory: 0, ephem
 const isScalar = (name: string): boolean =>
   name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
 
+/** Converts a ResourceList of the API, which maps resource names to quantities. */
 export function fromList(list: Readonly<Record<string, string | number>> | undefined): SchedulerResources {
   const result = noResources();
   for (const [name, quantity] of Object.entries(list ?? {})) {
@@ -74,6 +77,8 @@ const copy = (resources: SchedulerResources): SchedulerResources => ({
   scalars: new Map(resources.scalars),
 });
 
+const isSidecar = (container: Container): boolean => container.restartPolicy === "Always";
+
 const isResizeInfeasible = ({ status }: Pod): boolean =>
   status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
 
@@ -85,7 +90,7 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
   const wanted = fromList(container.resources?.requests);
   const statuses = [
     ...(pod.status?.containerStatuses ?? []),
-    ...(container.restartPolicy === "Always" ? (pod.status?.initContainerStatuses ?? []) : []),
+    ...(isSidecar(container) ? (pod.status?.initContainerStatuses ?? []) : []),
   ];
   const status = statuses.find((candidate) => candidate.name === container.name);
   if (!status?.resources) return wanted;
@@ -96,13 +101,13 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
 }
 
 /** The parts of a pod's status on which its requests depend. */
-export const resizeState = (pod: Pod): unknown => [
-  isResizeInfeasible(pod),
-  ...[...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])].flatMap(
-    ({ name, resources, allocatedResources }) =>
-      resources?.requests ? [[name, resources.requests, allocatedResources]] : [],
-  ),
-];
+export function resizeState(pod: Pod): unknown {
+  const statuses = [...(pod.status?.containerStatuses ?? []), ...(pod.status?.initContainerStatuses ?? [])];
+  const containerStates = statuses.flatMap(({ name, resources, allocatedResources }) =>
+    resources?.requests ? [[name, resources.requests, allocatedResources]] : [],
+  );
+  return [isResizeInfeasible(pod), ...containerStates];
+}
 
 const sameItems = <T>(
   a: readonly T[] | undefined,
@@ -127,6 +132,18 @@ export const sharesRequests = (a: Pod, b: Pod): boolean =>
   sameItems(a.status?.initContainerStatuses, b.status?.initContainerStatuses, sameStatus) &&
   isResizeInfeasible(a) === isResizeInfeasible(b);
 
+/** Overrides the containers' totals for CPU, memory and huge pages with the pod-level requests, in place. */
+function applyPodLevelRequests(total: SchedulerResources, { spec }: Pod): void {
+  const podLevel = spec.resources?.requests;
+  if (!podLevel) return;
+  const podLevelResources = fromList(podLevel);
+  if (podLevel.cpu !== undefined) total.cpu = podLevelResources.cpu;
+  if (podLevel.memory !== undefined) total.memory = podLevelResources.memory;
+  for (const [name, value] of podLevelResources.scalars) {
+    if (name.startsWith("hugepages-")) total.scalars.set(name, value);
+  }
+}
+
 /** The total requests of a pod. With `nonZero`, missing CPU and memory requests get the scoring defaults. */
 export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   const { spec } = pod;
@@ -138,14 +155,16 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
     }
     return result;
   };
+
   const total = noResources();
   for (const container of spec.containers ?? []) addTo(total, requestsOf(container));
+
   // An init container runs alongside all sidecars declared before it, so their requests add up.
   const sidecars = noResources();
   const initPeak = noResources();
   for (const container of spec.initContainers ?? []) {
     const requests = requestsOf(container);
-    if (container.restartPolicy === "Always") {
+    if (isSidecar(container)) {
       addTo(total, requests);
       addTo(sidecars, requests);
       maxInto(initPeak, sidecars);
@@ -156,15 +175,8 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
     }
   }
   maxInto(total, initPeak);
-  // Pod-level requests override the containers' totals for CPU, memory and huge pages.
-  const podLevel = spec.resources?.requests;
-  if (podLevel) {
-    const podLevelResources = fromList(podLevel);
-    if (podLevel.cpu !== undefined) total.cpu = podLevelResources.cpu;
-    if (podLevel.memory !== undefined) total.memory = podLevelResources.memory;
-    for (const [name, value] of podLevelResources.scalars)
-      if (name.startsWith("hugepages-")) total.scalars.set(name, value);
-  }
+
+  applyPodLevelRequests(total, pod);
   if (spec.overhead) addTo(total, fromList(spec.overhead));
   return total;
 }

@@ -28,6 +28,7 @@ interface ScoredConstraint {
   readonly maxSkew: number;
   /** For each node, the number of pods that the constraint spreads. */
   readonly pods: PodsByNode;
+  /** Whether the pods on a node count toward the node's domain. */
   includes(node: NodeInfo): boolean;
 }
 
@@ -49,12 +50,12 @@ function defaultConstraints(
   serviceSelector: (pod: Pod) => Selector,
 ): ScoredConstraint[] {
   const includes = (node: NodeInfo): boolean => matchesNodeAffinity(pod, node);
-  if (
-    pod.metadata.ownerReferences?.some(
-      ({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`),
-    )
-  )
+  const hasSpreadOwner = pod.metadata.ownerReferences?.some(
+    ({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`),
+  );
+  if (hasSpreadOwner)
     return DEFAULT_CONSTRAINTS.map((constraint) => ({ ...constraint, includes, pods: cluster.podsOf(owner) }));
+
   const selector = serviceSelector(pod);
   if (selector.empty) return [];
   const pods = cluster.matchingPods(pod.metadata.namespace ?? "", selector);
@@ -80,6 +81,35 @@ function podsByDomain(
   return domains;
 }
 
+/** Adds a constraint's penalty for each node to `penalties`, which has the same order as `scoredNodes`. */
+function addPenalties(
+  penalties: number[],
+  constraint: ScoredConstraint,
+  scoredNodes: readonly NodeInfo[],
+  isCounted: (node: NodeInfo) => boolean,
+): void {
+  const isHost = constraint.topologyKey === HOSTNAME;
+  // With the hostname key, each node is its own domain, so the per-node counts are used directly.
+  const domains = isHost ? undefined : podsByDomain(constraint, scoredNodes, isCounted);
+  // A constraint with more domains weighs more. Adding 2 keeps the logarithm positive.
+  const weight = Math.log((domains?.size ?? scoredNodes.length) + 2);
+  for (let i = 0; i < scoredNodes.length; i++) {
+    const node = scoredNodes[i];
+    const hasTopologyLabel = isHost ? node.hasHostname : domainOf(node, constraint.topologyKey) !== undefined;
+    if (!hasTopologyLabel) continue;
+    const pods = domains ? domains.get(domainOf(node, constraint.topologyKey)) : constraint.pods.get(node);
+    penalties[i] += (pods ?? 0) * weight + constraint.maxSkew - 1;
+  }
+}
+
+/** Inverts the penalties, so that the lowest one scores 100. */
+function penaltiesToScores(penalties: readonly number[]): number[] {
+  const rounded = penalties.map(Math.round);
+  const min = Math.min(...rounded);
+  const max = Math.max(...rounded);
+  return rounded.map((penalty) => (max === 0 ? 100 : Math.floor((100 * (max + min - penalty)) / max)));
+}
+
 /**
  * Scores each feasible node from 0 to 100 by topology spread. `serviceSelector` merges the selectors of the pod's
  * Services.
@@ -95,29 +125,14 @@ export function scoreSpread(
     ? defaultConstraints(info, cluster, serviceSelector)
     : explicitConstraints(info.pod, cluster);
   if (constraints.length === 0) return nodes.map(() => 0);
+
   // With the default constraints, nodes without a zone are still scored by hostname.
   const isCounted = (node: NodeInfo): boolean => usesDefaultConstraints || hasTopology(constraints, node);
   const scoredNodes = usesDefaultConstraints ? nodes : nodes.filter(isCounted);
   const penalties = scoredNodes.map(() => 0);
-  for (const constraint of constraints) {
-    const isHost = constraint.topologyKey === HOSTNAME;
-    // With the hostname key, each node is its own domain, so the per-node counts are used directly.
-    const domains = isHost ? undefined : podsByDomain(constraint, scoredNodes, isCounted);
-    // A constraint with more domains weighs more. Adding 2 keeps the logarithm positive.
-    const weight = Math.log((domains?.size ?? scoredNodes.length) + 2);
-    for (let i = 0; i < scoredNodes.length; i++) {
-      const node = scoredNodes[i];
-      const hasTopologyLabel = isHost ? node.hasHostname : domainOf(node, constraint.topologyKey) !== undefined;
-      if (!hasTopologyLabel) continue;
-      const pods = domains ? domains.get(domainOf(node, constraint.topologyKey)) : constraint.pods.get(node);
-      penalties[i] += (pods ?? 0) * weight + constraint.maxSkew - 1;
-    }
-  }
-  const rounded = penalties.map(Math.round);
-  const min = Math.min(...rounded);
-  const max = Math.max(...rounded);
-  // Invert the penalties, so that the lowest one scores 100.
-  const scores = rounded.map((penalty) => (max === 0 ? 100 : Math.floor((100 * (max + min - penalty)) / max)));
+  for (const constraint of constraints) addPenalties(penalties, constraint, scoredNodes, isCounted);
+
+  const scores = penaltiesToScores(penalties);
   if (scoredNodes.length === nodes.length) return scores;
   const byNode = new Map(scoredNodes.map((node, i) => [node, scores[i]]));
   return nodes.map((node) => byNode.get(node) ?? 0);

@@ -27,7 +27,7 @@ import { type CapacityListers, hasEnoughCapacity } from "./capacity.js";
 import type { VolumeLimitListers } from "./limits.js";
 import type { NodeInfo } from "./node-info.js";
 
-/** Claims, volumes and classes as the scheduler sees them, with its own decisions that are not written yet. */
+/** Claims, volumes and classes as the scheduler sees them, including its own decisions that are not written yet. */
 export interface VolumeListers extends CapacityListers, VolumeLimitListers {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
@@ -36,7 +36,7 @@ export interface VolumeListers extends CapacityListers, VolumeLimitListers {
    * Returns candidate volumes for a claim, including all volumes of its class that are available or pre-bound to it.
    */
   volumesFor(claim: PersistentVolumeClaim): readonly PersistentVolume[];
-  /** Whether a pod with a node uses the claim. */
+  /** Whether a scheduled pod uses the claim. The key is `namespace/name`. */
   claimInUse(key: string): boolean;
 }
 
@@ -73,20 +73,24 @@ export interface PodClaims {
 const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
   !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
 
+const waitsForFirstConsumer = (claim: PersistentVolumeClaim, listers: VolumeListers): boolean =>
+  !claim.spec.volumeName && listers.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer";
+
+/** Why a pod's claims rule out every node. */
+interface ClaimRejection {
+  readonly reason: string;
+  /** Set if a PersistentVolume is missing. */
+  readonly volume?: true;
+}
+
 /**
- * Splits the pod's claims into those that are bound and those that wait for a node. If a claim rules out every node,
- * returns the reason instead. `volume` is then set if a PersistentVolume is missing.
+ * Runs the checks of the VolumeRestrictions plugin. They cover only claims that the pod names directly, and not
+ * ephemeral volumes.
  */
-export function podClaims(
-  pod: Pod,
-  listers: VolumeListers,
-): PodClaims | { readonly reason: string; readonly volume?: true } {
+function checkVolumeRestrictions(pod: Pod, listers: VolumeListers): Pick<PodClaims, "conflicts"> | ClaimRejection {
   const namespace = pod.metadata.namespace ?? "";
-  const volumes = pod.spec.volumes ?? [];
   let conflicts = false;
-  // First run the checks of the VolumeRestrictions plugin. They cover only claims that the pod names directly, and not
-  // ephemeral volumes.
-  for (const volume of volumes) {
+  for (const volume of pod.spec.volumes ?? []) {
     const name = volume.persistentVolumeClaim?.claimName;
     if (name === undefined) continue;
     const claim = listers.claim(namespace, name);
@@ -94,39 +98,68 @@ export function podClaims(
     if (claim.spec.accessModes?.includes("ReadWriteOncePod") && listers.claimInUse(`${namespace}/${name}`))
       conflicts = true;
   }
-  const bound: PersistentVolumeClaim[] = [];
-  const delayed: PersistentVolumeClaim[] = [];
-  let hasUnboundImmediateClaim = false;
-  for (const volume of volumes) {
-    const name = claimNameOf(pod, volume);
-    if (name === undefined) continue;
-    const claim = listers.claim(namespace, name);
-    if (!claim)
-      return { reason: `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"` };
-    if (claim.status?.phase === "Lost")
-      return {
-        reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ""}"`,
-      };
-    if (claim.metadata.deletionTimestamp) return { reason: `persistentvolumeclaim "${name}" is being deleted` };
-    if (volume.ephemeral && !claimIsForPod(pod, claim))
-      return {
-        reason: `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`,
-      };
-    if (isFullyBound(claim)) bound.push(claim);
-    else if (
-      !claim.spec.volumeName &&
-      listers.storageClass(claimClass(claim))?.volumeBindingMode === "WaitForFirstConsumer"
-    )
-      delayed.push(claim);
-    else hasUnboundImmediateClaim = true;
-  }
-  if (hasUnboundImmediateClaim) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
+  return { conflicts };
+}
+
+/** Looks up the claim of one of the pod's volumes, and checks that the pod can use the claim. */
+function findUsableClaim(
+  pod: Pod,
+  volume: Volume,
+  name: string,
+  listers: VolumeListers,
+): { readonly claim: PersistentVolumeClaim } | ClaimRejection {
+  const namespace = pod.metadata.namespace ?? "";
+  const claim = listers.claim(namespace, name);
+  if (!claim)
+    return { reason: `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"` };
+  if (claim.status?.phase === "Lost")
+    return {
+      reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ""}"`,
+    };
+  if (claim.metadata.deletionTimestamp) return { reason: `persistentvolumeclaim "${name}" is being deleted` };
+  if (volume.ephemeral && !claimIsForPod(pod, claim))
+    return {
+      reason: `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name} (pod is not owner)`,
+    };
+  return { claim };
+}
+
+/** Like the VolumeZone plugin, rejects the pod if a bound volume does not exist. */
+function checkBoundVolumesExist(
+  bound: readonly PersistentVolumeClaim[],
+  listers: VolumeListers,
+): ClaimRejection | undefined {
   for (const claim of bound) {
-    // Like the VolumeZone plugin, reject the pod if a bound volume does not exist.
     const name = claim.spec.volumeName ?? "";
     if (!listers.volume(name)) return { reason: `persistentvolume "${name}" not found`, volume: true };
   }
-  return { bound, delayed, conflicts };
+  return undefined;
+}
+
+/**
+ * Splits the pod's claims into those that are bound and those that wait for a node. If a claim rules out every node,
+ * returns the reason instead.
+ */
+export function podClaims(pod: Pod, listers: VolumeListers): PodClaims | ClaimRejection {
+  const restrictions = checkVolumeRestrictions(pod, listers);
+  if ("reason" in restrictions) return restrictions;
+
+  const bound: PersistentVolumeClaim[] = [];
+  const delayed: PersistentVolumeClaim[] = [];
+  let hasUnboundImmediateClaim = false;
+  for (const volume of pod.spec.volumes ?? []) {
+    const name = claimNameOf(pod, volume);
+    if (name === undefined) continue;
+    const lookup = findUsableClaim(pod, volume, name, listers);
+    if ("reason" in lookup) return lookup;
+    const { claim } = lookup;
+    if (isFullyBound(claim)) bound.push(claim);
+    else if (waitsForFirstConsumer(claim, listers)) delayed.push(claim);
+    else hasUnboundImmediateClaim = true;
+  }
+  if (hasUnboundImmediateClaim) return { reason: "pod has unbound immediate PersistentVolumeClaims" };
+
+  return checkBoundVolumesExist(bound, listers) ?? { bound, delayed, conflicts: restrictions.conflicts };
 }
 
 /**
@@ -163,6 +196,61 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
   });
 }
 
+function boundVolumesFitNode(claims: PodClaims, node: NodeInfo, listers: VolumeListers): boolean {
+  for (const claim of claims.bound) {
+    const volume = listers.volume(claim.spec.volumeName ?? "");
+    if (volume && !volumeFitsNode(volume, node.labels)) return false;
+  }
+  return true;
+}
+
+/**
+ * Matches the delayed claims to existing volumes, and leaves the others to be provisioned. Returns undefined if another
+ * node is already selected for one of the claims.
+ */
+function matchDelayedClaims(claims: PodClaims, node: NodeInfo, listers: VolumeListers): VolumeChoice | undefined {
+  const bindings: { claim: PersistentVolumeClaim; volume: PersistentVolume }[] = [];
+  const provisions: PersistentVolumeClaim[] = [];
+  const claimsToMatch: PersistentVolumeClaim[] = [];
+  for (const claim of claims.delayed) {
+    const selectedNode = annotation(claim, SELECTED_NODE);
+    if (selectedNode === undefined) claimsToMatch.push(claim);
+    else if (selectedNode === node.name) provisions.push(claim);
+    else return undefined;
+  }
+
+  // Match the smallest claims first, so that each gets the smallest sufficient volume.
+  claimsToMatch.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
+  const chosenVolumes = new Set<string>();
+  for (const claim of claimsToMatch) {
+    const volume = findMatchingVolume(claim, listers.volumesFor(claim), {
+      node: node.node,
+      excluded: chosenVolumes,
+      delayBinding: true,
+    });
+    if (volume) {
+      chosenVolumes.add(volume.metadata.name ?? "");
+      bindings.push({ claim, volume });
+    } else provisions.push(claim);
+  }
+  return { bindings, provisions };
+}
+
+/** Returns the reason for the first claim that cannot be provisioned on the node, if there is one. */
+function provisioningFailure(
+  provisions: readonly PersistentVolumeClaim[],
+  node: NodeInfo,
+  listers: VolumeListers,
+): string | undefined {
+  for (const claim of provisions) {
+    const storageClass = listers.storageClass(claimClass(claim));
+    if (!storageClass?.provisioner || storageClass.provisioner === NO_PROVISIONER) return BIND_CONFLICT;
+    if (!topologyAllows(storageClass, withDriverZones(node.labels))) return BIND_CONFLICT;
+    if (!hasEnoughCapacity(claim, storageClass, node.labels, listers)) return NOT_ENOUGH_STORAGE;
+  }
+  return undefined;
+}
+
 /** The VolumeBinding filter: returns the volumes to bind or provision on a node, or the reasons why it does not fit. */
 export function chooseVolumes(
   claims: PodClaims,
@@ -170,53 +258,14 @@ export function chooseVolumes(
   listers: VolumeListers,
 ): VolumeChoice | { readonly reasons: string[] } {
   const reasons: string[] = [];
-  for (const claim of claims.bound) {
-    const volume = listers.volume(claim.spec.volumeName ?? "");
-    if (volume && !volumeFitsNode(volume, node.labels)) {
-      reasons.push(NODE_CONFLICT);
-      break;
-    }
-  }
-  const bindings: { claim: PersistentVolumeClaim; volume: PersistentVolume }[] = [];
-  const provisions: PersistentVolumeClaim[] = [];
-  const claimsToMatch: PersistentVolumeClaim[] = [];
-  let canBindAll = true;
-  for (const claim of claims.delayed) {
-    const selectedNode = annotation(claim, SELECTED_NODE);
-    if (selectedNode === undefined) claimsToMatch.push(claim);
-    else if (selectedNode === node.name) provisions.push(claim);
-    else canBindAll = false;
-  }
-  if (canBindAll) {
-    // Match the smallest claims first, so that each gets the smallest sufficient volume.
-    claimsToMatch.sort((a, b) => amount(requestedStorage(a)) - amount(requestedStorage(b)));
-    const chosenVolumes = new Set<string>();
-    for (const claim of claimsToMatch) {
-      const volume = findMatchingVolume(claim, listers.volumesFor(claim), {
-        node: node.node,
-        excluded: chosenVolumes,
-        delayBinding: true,
-      });
-      if (volume) {
-        chosenVolumes.add(volume.metadata.name ?? "");
-        bindings.push({ claim, volume });
-      } else provisions.push(claim);
-    }
-    // Stop at the first claim that cannot be provisioned, and report only its reason.
-    for (const claim of provisions) {
-      const storageClass = listers.storageClass(claimClass(claim));
-      canBindAll =
-        !!storageClass?.provisioner &&
-        storageClass.provisioner !== NO_PROVISIONER &&
-        topologyAllows(storageClass, withDriverZones(node.labels));
-      if (!canBindAll || !storageClass) break;
-      if (hasEnoughCapacity(claim, storageClass, node.labels, listers)) continue;
-      reasons.push(NOT_ENOUGH_STORAGE);
-      break;
-    }
-  }
-  if (!canBindAll) reasons.push(BIND_CONFLICT);
-  return reasons.length ? { reasons } : { bindings, provisions };
+  if (!boundVolumesFitNode(claims, node, listers)) reasons.push(NODE_CONFLICT);
+
+  const choice = matchDelayedClaims(claims, node, listers);
+  if (!choice) return { reasons: [...reasons, BIND_CONFLICT] };
+
+  const failure = provisioningFailure(choice.provisions, node, listers);
+  if (failure !== undefined) reasons.push(failure);
+  return reasons.length > 0 ? { reasons } : choice;
 }
 
 export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
@@ -239,6 +288,7 @@ export function zonesConflict(claims: PodClaims, node: NodeInfo, listers: Volume
   return false;
 }
 
+/** The pod's volumes that name a disk directly, without a claim. */
 export const inlineDisks = (pod: Pod): Volume[] =>
   (pod.spec.volumes ?? []).filter(
     (volume) => volume.gcePersistentDisk || volume.awsElasticBlockStore || volume.rbd || volume.iscsi,
@@ -252,29 +302,37 @@ export function hasDiskConflict(pod: Pod, otherPods: Iterable<{ readonly pod: Po
   return false;
 }
 
+const areBothReadOnly = (a: { readonly readOnly?: boolean }, b: { readonly readOnly?: boolean }): boolean =>
+  Boolean(a.readOnly && b.readOnly);
+
+function gceDisksConflict({ gcePersistentDisk: a }: Volume, { gcePersistentDisk: b }: Volume): boolean {
+  if (!a || !b) return false;
+  return a.pdName === b.pdName && !areBothReadOnly(a, b);
+}
+
+function ebsVolumesConflict({ awsElasticBlockStore: a }: Volume, { awsElasticBlockStore: b }: Volume): boolean {
+  if (!a || !b) return false;
+  return a.volumeID === b.volumeID;
+}
+
+function iscsiTargetsConflict({ iscsi: a }: Volume, { iscsi: b }: Volume): boolean {
+  if (!a || !b) return false;
+  return a.iqn === b.iqn && !areBothReadOnly(a, b);
+}
+
+function rbdImagesConflict({ rbd: a }: Volume, { rbd: b }: Volume): boolean {
+  if (!a || !b) return false;
+  if (a.image !== b.image || (a.pool ?? "rbd") !== (b.pool ?? "rbd")) return false;
+  const shareMonitor = (a.monitors ?? []).some((monitor) => b.monitors?.includes(monitor));
+  return shareMonitor && !areBothReadOnly(a, b);
+}
+
+const disksConflict = (a: Volume, b: Volume): boolean =>
+  gceDisksConflict(a, b) || ebsVolumesConflict(a, b) || iscsiTargetsConflict(a, b) || rbdImagesConflict(a, b);
+
 /**
  * Whether `other` uses one of `disks`. Except for EBS volumes, two pods may share a disk if both mount it read-only.
  */
 function conflictsWithPod(disks: readonly Volume[], other: Pod): boolean {
-  const overlap = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean =>
-    (a ?? []).some((x) => (b ?? []).includes(x));
-  const conflicts = (a: Volume, b: Volume): boolean => {
-    const isSameGceDisk =
-      a.gcePersistentDisk && b.gcePersistentDisk && a.gcePersistentDisk.pdName === b.gcePersistentDisk.pdName;
-    if (isSameGceDisk && !(a.gcePersistentDisk?.readOnly && b.gcePersistentDisk?.readOnly)) return true;
-    const isSameEbsVolume =
-      a.awsElasticBlockStore &&
-      b.awsElasticBlockStore &&
-      a.awsElasticBlockStore.volumeID === b.awsElasticBlockStore.volumeID;
-    if (isSameEbsVolume) return true;
-    const isSameIscsiTarget = a.iscsi && b.iscsi && a.iscsi.iqn === b.iscsi.iqn;
-    if (isSameIscsiTarget && !(a.iscsi?.readOnly && b.iscsi?.readOnly)) return true;
-    if (!a.rbd || !b.rbd) return false;
-    const isSameRbdImage =
-      a.rbd.image === b.rbd.image &&
-      (a.rbd.pool ?? "rbd") === (b.rbd.pool ?? "rbd") &&
-      overlap(a.rbd.monitors, b.rbd.monitors);
-    return isSameRbdImage && !(a.rbd.readOnly && b.rbd.readOnly);
-  };
-  return (other.spec.volumes ?? []).some((volume) => disks.some((disk) => conflicts(disk, volume)));
+  return (other.spec.volumes ?? []).some((volume) => disks.some((disk) => disksConflict(disk, volume)));
 }

@@ -34,6 +34,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
     secretInformer.addIndex(BY_ACCOUNT, (secret) =>
       isTokenSecret(secret) ? [`${secret.metadata.namespace}/${accountOf(secret)}`] : [],
     );
+    /** Fills in the token data of a Secret, or deletes the Secret if its ServiceAccount is gone. */
 
     async function populateSecret(secret: Secret): Promise<void> {
       const { namespace = "", name = "", uid, resourceVersion } = secret.metadata;
@@ -49,26 +50,27 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       );
     }
 
+    /** Removes a deleted Secret from a ServiceAccount's list, unless a Secret with that name was created again. */
+    async function removeSecretReference(namespace: string, secretName: string, accountName: string): Promise<void> {
+      if (secretInformer.get(namespace, secretName)) return;
+      await accounts.modify(namespace, accountName, (current) => withoutSecret(current, secretName));
+    }
+
     /**
      * Keys are `namespace/secret`, or `namespace/secret/account` to remove a deleted Secret from its ServiceAccount.
      */
-    const queue = createWorkQueue(ctx, {
-      name: "serviceaccount-tokens",
-      workers: 5,
-      reconcile: async (key) => {
-        const [namespace, name, account] = key.split("/") as [string, string, string?];
-        const secret = secretInformer.get(namespace, name);
-        try {
-          // Remove the deleted Secret from the ServiceAccount's list, unless a Secret with that name has been created
-          // again.
-          if (account !== undefined) {
-            await (secret ? undefined : accounts.modify(namespace, account, (current) => withoutSecret(current, name)));
-          } else if (secret && isTokenSecret(secret)) await populateSecret(secret);
-        } catch (error) {
-          if (!isNotFound(error) && !isConflict(error)) throw error;
-        }
-      },
-    });
+    async function reconcile(key: string): Promise<void> {
+      const [namespace, name, account] = key.split("/") as [string, string, string?];
+      const secret = secretInformer.get(namespace, name);
+      try {
+        if (account !== undefined) await removeSecretReference(namespace, name, account);
+        else if (secret && isTokenSecret(secret)) await populateSecret(secret);
+      } catch (error) {
+        if (!isNotFound(error) && !isConflict(error)) throw error;
+      }
+    }
+
+    const queue = createWorkQueue(ctx, { name: "serviceaccount-tokens", workers: 5, reconcile });
     const keyOf = ({ metadata: { namespace, name } }: ApiObject): string => `${namespace}/${name}`;
     const enqueue = (secret: Secret): void => {
       if (isTokenSecret(secret)) queue.add(keyOf(secret));
@@ -78,11 +80,11 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
         add: enqueue,
         update: enqueue,
         delete(secret) {
-          const account =
-            isTokenSecret(secret) && accountInformer.get(secret.metadata.namespace ?? "", accountOf(secret));
-          // `withoutSecret` returns undefined unless the account lists the Secret.
-          if (account && belongsTo(secret, account) && withoutSecret(account, secret.metadata.name))
-            queue.add(`${keyOf(secret)}/${account.metadata.name}`);
+          if (!isTokenSecret(secret)) return;
+          const account = accountInformer.get(secret.metadata.namespace ?? "", accountOf(secret));
+          if (!account || !belongsTo(secret, account)) return;
+          const isListedInAccount = withoutSecret(account, secret.metadata.name) !== undefined;
+          if (isListedInAccount) queue.add(`${keyOf(secret)}/${account.metadata.name}`);
         },
       }),
       accountInformer.handle({

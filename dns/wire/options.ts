@@ -1,3 +1,7 @@
+const MAX_LABEL_LENGTH = 63;
+/** The address families of the client subnet option. */
+const SUBNET_FAMILY = { none: 0, ipv4: 1, ipv6: 2 } as const;
+
 /**
  * Checks the bytes of EDNS options that have a defined format, by code. Sources: the RFCs next to them; miekg/dns,
  * edns.go.
@@ -7,16 +11,8 @@ const OPTION_VALIDATORS: Readonly<Record<number, (bytes: Buffer) => boolean>> = 
   1: ({ length }) => length >= 18,
   // update lease
   2: ({ length }) => length === 4 || length === 8,
-  // client subnet (RFC 7871): family, source prefix length, scope prefix length
-  8: (bytes) => {
-    if (bytes.length < 4) return false;
-    const family = bytes.readUInt16BE(0);
-    const source = bytes[2];
-    const scope = bytes[3];
-    // Family 1 is IPv4, and 2 is IPv6.
-    const maxBits = family === 1 ? 32 : family === 2 ? 128 : undefined;
-    return maxBits === undefined ? family === 0 && source === 0 : source <= maxBits && scope <= maxBits;
-  },
+  // client subnet (RFC 7871)
+  8: isClientSubnet,
   // expire (RFC 7314)
   9: ({ length }) => length === 0 || length >= 4,
   // TCP keepalive (RFC 7828)
@@ -24,15 +20,26 @@ const OPTION_VALIDATORS: Readonly<Record<number, (bytes: Buffer) => boolean>> = 
   // extended errors (RFC 8914)
   15: ({ length }) => length >= 2,
   // error reporting (RFC 9567): a name
-  18: (bytes) => isName(bytes),
+  18: isName,
   // zone version (RFC 9660)
   19: ({ length }) => length >= 2,
 };
 
+function isClientSubnet(bytes: Buffer): boolean {
+  if (bytes.length < 4) return false;
+  const family = bytes.readUInt16BE(0);
+  const sourcePrefixLength = bytes[2];
+  const scopePrefixLength = bytes[3];
+  if (family === SUBNET_FAMILY.ipv4) return sourcePrefixLength <= 32 && scopePrefixLength <= 32;
+  if (family === SUBNET_FAMILY.ipv6) return sourcePrefixLength <= 128 && scopePrefixLength <= 128;
+  return family === SUBNET_FAMILY.none && sourcePrefixLength === 0;
+}
+
 /** Whether the bytes begin with an uncompressed name. */
 function isName(bytes: Buffer): boolean {
   let offset = 0;
-  while (offset < bytes.length && bytes[offset] > 0 && bytes[offset] < 64) offset += bytes[offset] + 1;
+  // Each label starts with a length byte, and a length of zero ends the name.
+  while (offset < bytes.length && bytes[offset] > 0 && bytes[offset] <= MAX_LABEL_LENGTH) offset += bytes[offset] + 1;
   return bytes[offset] === 0;
 }
 

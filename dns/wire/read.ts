@@ -51,6 +51,8 @@ function readEdns(reader: DnsReader): Edns {
   const ttl = reader.long();
   const length = reader.word();
   if (length === 0) return { size, ttl };
+
+  // Validate the options one by one, and then rewind to keep them as raw bytes.
   const from = reader.offset;
   const end = from + length;
   while (reader.offset < end) {
@@ -82,35 +84,40 @@ function readQuestion(reader: DnsReader): DnsQuestion {
   return { labels, type, class: reader.ended ? 0 : reader.word() };
 }
 
+/** Validates and skips the records of one section. Returns the section's last EDNS record, if it has one. */
+function scanSection(reader: DnsReader, count: number): Edns | undefined {
+  let edns: Edns | undefined;
+  for (let i = 0; i < count && !reader.ended; i++) {
+    reader.name();
+    const type = reader.word();
+    if (type === TYPE.OPT) edns = readEdns(reader);
+    else skipRecord(reader, type);
+  }
+  return edns;
+}
+
 /**
  * Parses a query's question and records, keeping only the last EDNS record. As in miekg/dns, a missing type or class is
  * read as 0, and missing records are ignored.
  */
 export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
   const reader = new DnsReader(bytes);
-  let question: DnsQuestion | undefined;
-  let edns: Edns | undefined;
   // Accept a message that ends right after its header, even if the header announces a question or records.
   if (reader.ended) return { malformed: false };
+
+  const [, answerCount, authorityCount, additionalCount] = header.counts;
+  let question: DnsQuestion | undefined;
   try {
     question = readQuestion(reader);
-    for (const [section, count] of header.counts.slice(1).entries()) {
-      for (let i = 0; i < count && !reader.ended; i++) {
-        reader.name();
-        const type = reader.word();
-        if (type !== TYPE.OPT) skipRecord(reader, type);
-        else {
-          const found = readEdns(reader);
-          // Only an OPT record in the additional section counts.
-          if (section === 2) edns = found;
-        }
-      }
-    }
+    scanSection(reader, answerCount);
+    scanSection(reader, authorityCount);
+    // Only an OPT record in the additional section counts.
+    const edns = scanSection(reader, additionalCount);
+    return { question, edns, malformed: false };
   } catch (error) {
     if (!(error instanceof MalformedMessage)) throw error;
     return { question, malformed: true };
   }
-  return { question, edns, malformed: false };
 }
 
 /** A complete message from another server. */
@@ -158,11 +165,12 @@ export function readMessage(bytes: Buffer): DnsReply | undefined {
   const onEdns = (found: Edns): void => {
     edns = found;
   };
+  const [questionCount, answerCount, authorityCount, additionalCount] = header.counts;
   try {
-    if (header.counts[0] > 0) question = readQuestion(reader);
-    const [answers, authorities, additionals] = header.counts
-      .slice(1)
-      .map((count) => readRecords(reader, count, onEdns));
+    if (questionCount > 0) question = readQuestion(reader);
+    const answers = readRecords(reader, answerCount, onEdns);
+    const authorities = readRecords(reader, authorityCount, onEdns);
+    const additionals = readRecords(reader, additionalCount, onEdns);
     return { header, question, answers, authorities, additionals, edns, malformed: false };
   } catch (error) {
     if (!(error instanceof MalformedMessage)) throw error;

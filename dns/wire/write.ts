@@ -24,6 +24,17 @@ export interface DnsMessage {
   readonly edns?: Edns;
 }
 
+/** Finds the next unescaped dot, or the end of the name. */
+function findLabelEnd(name: string, labelStart: number): number {
+  let labelEnd = labelStart;
+  while (labelEnd < name.length && name[labelEnd] !== ".") labelEnd += name[labelEnd] === "\\" ? 2 : 1;
+  return labelEnd;
+}
+
+/** Removes the backslash from each escaped character. */
+const unescapeLabel = (label: string): string => label.replace(/\\(.)/gs, "$1");
+
+/** Appends the fields of a DNS message to a growing buffer. An octet has 8 bits, a word 16, and a long 32. */
 export class DnsWriter {
   bytes = Buffer.allocUnsafe(512);
   offset = 0;
@@ -62,6 +73,7 @@ export class DnsWriter {
     this.offset += value.length;
   }
 
+  /** Writes a string, preceded by its length in one byte. */
   text(value: string): void {
     this.#reserve(value.length + 1);
     this.bytes[this.offset++] = value.length;
@@ -78,23 +90,28 @@ export class DnsWriter {
       return;
     }
     for (let labelStart = 0; labelStart < name.length; ) {
-      if (this.#names) {
-        const suffix = name.slice(labelStart);
-        const suffixOffset = this.#names.get(suffix);
-        if (suffixOffset === undefined) {
-          if (this.offset < MAX_POINTER) this.#names.set(suffix, this.offset);
-        } else if (mayCompress) {
-          this.word(POINTER_TAG | suffixOffset);
-          return;
-        }
+      const earlierOffset = this.#findOrRegisterSuffix(name, labelStart);
+      if (earlierOffset !== undefined && mayCompress) {
+        this.word(POINTER_TAG | earlierOffset);
+        return;
       }
-      // The label ends at the next unescaped dot.
-      let labelEnd = labelStart;
-      while (labelEnd < name.length && name[labelEnd] !== ".") labelEnd += name[labelEnd] === "\\" ? 2 : 1;
-      this.text(name.slice(labelStart, labelEnd).replace(/\\(.)/gs, "$1"));
+      const labelEnd = findLabelEnd(name, labelStart);
+      this.text(unescapeLabel(name.slice(labelStart, labelEnd)));
       labelStart = labelEnd + 1;
     }
     this.octet(0);
+  }
+
+  /**
+   * Returns the offset at which the rest of a name was written earlier. If there is none, registers the current offset
+   * for later names. Does nothing if compression is off.
+   */
+  #findOrRegisterSuffix(name: string, labelStart: number): number | undefined {
+    if (!this.#names) return undefined;
+    const suffix = name.slice(labelStart);
+    const suffixOffset = this.#names.get(suffix);
+    if (suffixOffset === undefined && this.offset < MAX_POINTER) this.#names.set(suffix, this.offset);
+    return suffixOffset;
   }
 
   /**
@@ -130,6 +147,7 @@ export class DnsWriter {
   }
 
   edns({ size, ttl, options = NO_OPTIONS }: Edns): void {
+    // The name of an OPT record is always the root.
     this.octet(0);
     this.word(TYPE.OPT);
     this.word(size);
@@ -139,9 +157,24 @@ export class DnsWriter {
   }
 }
 
+/** Writes records until one would end beyond `maxSize` bytes. Returns the number of records written. */
+function writeRecordsThatFit(writer: DnsWriter, records: readonly ResourceRecord[], maxSize: number): number {
+  let count = 0;
+  for (const record of records) {
+    const recordStart = writer.offset;
+    writer.record(record);
+    if (writer.offset > maxSize) {
+      writer.offset = recordStart;
+      break;
+    }
+    count++;
+  }
+  return count;
+}
+
 /**
- * Writes a message of at most `limit` bytes. The first record that does not fit and all after it are left out, and TC
- * is set.
+ * Writes a message of at most `limit` bytes. If a record does not fit, it and all later records are left out, and the
+ * TC (truncated) flag is set.
  */
 function write(
   message: DnsMessage,
@@ -156,33 +189,28 @@ function write(
     writer.word(message.question.type);
     writer.word(message.question.class);
   }
+
   const maxBodySize = limit - (message.edns ? EDNS_SIZE + (message.edns.options?.length ?? 0) : 0);
   let isComplete = true;
-  const counts = sections.map((records) => {
-    let count = 0;
-    for (const record of isComplete ? records : []) {
-      const recordStart = writer.offset;
-      writer.record(record);
-      if (writer.offset > maxBodySize) {
-        writer.offset = recordStart;
-        isComplete = false;
-        break;
-      }
-      count++;
-    }
+  const counts: number[] = [];
+  for (const records of sections) {
+    const count = isComplete ? writeRecordsThatFit(writer, records, maxBodySize) : 0;
     if (count < records.length) isComplete = false;
-    return count;
-  });
+    counts.push(count);
+  }
   if (message.edns) writer.edns(message.edns);
+
+  // The header is written last, because it holds the number of records in each section.
+  const [answerCount, authorityCount, additionalCount] = counts;
   const bytes = writer.bytes.subarray(0, writer.offset);
   const flags = message.flags | (isComplete ? 0 : FLAG.tc);
   const headerWords = [
     message.id,
     flags,
     message.question ? 1 : 0,
-    counts[0],
-    counts[1],
-    counts[2] + (message.edns ? 1 : 0),
+    answerCount,
+    authorityCount,
+    additionalCount + (message.edns ? 1 : 0),
   ];
   for (let i = 0; i < headerWords.length; i++) bytes.writeUInt16BE(headerWords[i], 2 * i);
   return { bytes, isComplete };

@@ -1,7 +1,6 @@
 /**
  * Writes JSON values as YAML text, as sigs.k8s.io/yaml does: block style, keys in natural order, lists at their key's
- * indentation, lines folded after column
- * 80. Source: go.yaml.in/yaml/v2 encode.go, sorter.go, emitterc.go.
+ * indentation, lines folded after column 80. Source: go.yaml.in/yaml/v2 encode.go, sorter.go, emitterc.go.
  */
 import { ExactEntries, NumberText } from "../../api/machinery/exact.js";
 import { goFloat, needsQuoting, parseYamlInteger } from "./yaml-scalar.js";
@@ -28,47 +27,35 @@ function isPrintable(char: string): boolean {
 
 /** The styles in which a string can be written. */
 interface AllowedStyles {
+  /** Whether the string contains a line break. */
   readonly multiline: boolean;
   readonly plain: boolean;
   readonly single: boolean;
   readonly block: boolean;
 }
 
-/** Finds the styles that can represent a string. An "indicator" is a character that YAML would read as syntax. */
+/** Whether YAML would read the character at `index` as syntax in an unquoted string. */
+function isIndicator(char: string, index: number, chars: readonly string[]): boolean {
+  const blankAfter = index + 1 >= chars.length || chars[index + 1] === " " || chars[index + 1] === "\t";
+  if (char === ":") return blankAfter;
+  if (index > 0) return char === "#" && isBlankOrEnd(chars[index - 1]);
+  if (char === "?" || char === "-") return blankAfter;
+  return "#,[]{}&*!|>'\"%@`".includes(char);
+}
+
+/** Finds the styles that can represent a string. */
 function findAllowedStyles(chars: readonly string[]): AllowedStyles {
   if (chars.length === 0) return { multiline: false, plain: true, single: true, block: false };
   const start = chars.slice(0, 3).join("");
-  let hasIndicator = start === "---" || start === "...";
-  let multiline = false;
-  let hasUnprintable = false;
-  let hasSpaceAfterBreak = false;
-  let hasSpaceBeforeBreak = false;
-  let previous: string | undefined = " ";
-  for (const [i, char] of chars.entries()) {
-    const blankAfter = i + 1 >= chars.length || chars[i + 1] === " " || chars[i + 1] === "\t";
-    if (i === 0 && "#,[]{}&*!|>'\"%@`".includes(char)) hasIndicator = true;
-    if ((char === ":" || (i === 0 && (char === "?" || char === "-"))) && blankAfter) hasIndicator = true;
-    if (char === "#" && isBlankOrEnd(previous)) hasIndicator = true;
-    if (!isPrintable(char)) hasUnprintable = true;
-    if (char === " " && isBreak(previous) && i > 0) hasSpaceAfterBreak = true;
-    if (isBreak(char)) {
-      multiline = true;
-      if (previous === " " && i > 0) hasSpaceBeforeBreak = true;
-    }
-    previous = char;
-  }
-  const isSpaceOrBreak = (char: string | undefined): boolean => char === " " || isBreak(char);
-  const needsDoubleQuotes = hasUnprintable || hasSpaceBeforeBreak;
+  const hasIndicator = start === "---" || start === "..." || chars.some(isIndicator);
+  const multiline = chars.some(isBreak);
+  const hasSpaceAfterBreak = multiline && chars.some((char, i) => isBreak(char) && chars[i + 1] === " ");
+  const hasSpaceBeforeBreak = multiline && chars.some((char, i) => char === " " && isBreak(chars[i + 1]));
+  const hasOuterSpace = chars[0] === " " || chars.at(-1) === " ";
+  const needsDoubleQuotes = !chars.every(isPrintable) || hasSpaceBeforeBreak;
   return {
     multiline,
-    plain: !(
-      needsDoubleQuotes ||
-      multiline ||
-      hasIndicator ||
-      hasSpaceAfterBreak ||
-      isSpaceOrBreak(chars[0]) ||
-      isSpaceOrBreak(chars.at(-1))
-    ),
+    plain: !(needsDoubleQuotes || multiline || hasIndicator || hasOuterSpace),
     single: !(needsDoubleQuotes || hasSpaceAfterBreak),
     block: !(needsDoubleQuotes || chars.at(-1) === " "),
   };
@@ -92,6 +79,8 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\u2029": "P",
 };
 
+const needsEscape = (char: string): boolean => !isPrintable(char) || isBreak(char) || char === '"' || char === "\\";
+
 function escapeCharacter(char: string): string {
   const shortEscape = ESCAPES[char];
   if (shortEscape) return `\\${shortEscape}`;
@@ -102,6 +91,20 @@ function escapeCharacter(char: string): string {
 }
 
 type Style = "plain" | "single" | "double" | "literal";
+
+/** Returns the preferred style if it can represent the string, and otherwise falls back to a quoted style. */
+function chooseStyle(chars: readonly string[], preferredStyle: Style, isKey: boolean): Style {
+  const allowed = findAllowedStyles(chars);
+  let style = isKey && allowed.multiline ? "double" : preferredStyle;
+  if (style === "plain" && (!allowed.plain || (chars.length === 0 && isKey))) style = "single";
+  if (style === "single" && !allowed.single) style = "double";
+  if (style === "literal" && (!allowed.block || isKey)) style = "double";
+  return style;
+}
+
+/** Whether a key is short enough, and free of line breaks, to be written without `?`. */
+const isSimpleKey = (key: string): boolean =>
+  !/[\n\r\u0085\u2028\u2029]/.test(key) && Buffer.byteLength(key) <= MAX_SIMPLE_KEY;
 
 /** Where a node is written within its parent. */
 interface YamlPosition {
@@ -127,6 +130,7 @@ class Emitter {
     return this.parts.join("");
   }
 
+  /** Writes one character. */
   private put(text: string): void {
     this.parts.push(text);
     this.column++;
@@ -137,6 +141,7 @@ class Emitter {
     this.column = 0;
   }
 
+  /** Moves to the column `indent`, on a new line unless the current line can still be padded to that column. */
   indentTo(indent: number): void {
     if (!this.isInIndentation || this.column > indent || (this.column === indent && !this.isAfterWhitespace))
       this.newline();
@@ -187,7 +192,7 @@ class Emitter {
     const childIndent = indent + 2;
     for (const key of keys) {
       this.indentTo(childIndent);
-      if (!/[\n\r\u0085\u2028\u2029]/.test(key) && Buffer.byteLength(key) <= MAX_SIMPLE_KEY) {
+      if (isSimpleKey(key)) {
         this.writeString(key, { indent: childIndent, key: true });
         this.writeIndicator(":");
       } else {
@@ -209,44 +214,50 @@ class Emitter {
   }
 
   private writeScalar(chars: readonly string[], preferredStyle: Style, { indent, key = false }: YamlPosition): void {
-    const allowed = findAllowedStyles(chars);
-    let style = key && allowed.multiline ? "double" : preferredStyle;
-    if (style === "plain" && (!allowed.plain || (chars.length === 0 && key))) style = "single";
-    if (style === "single" && !allowed.single) style = "double";
-    if (style === "literal" && (!allowed.block || key)) style = "double";
+    const style = chooseStyle(chars, preferredStyle, key);
     const childIndent = indent + 2;
+    const mayBreak = !key;
     if (style === "literal") this.writeLiteral(chars, childIndent);
-    else if (style === "double") this.writeDoubleQuoted(chars, childIndent, !key);
-    else this.writeFolded(chars, childIndent, !key, style === "single");
+    else if (style === "double") this.writeDoubleQuoted(chars, childIndent, mayBreak);
+    else this.writeFolded(chars, childIndent, mayBreak, style === "single");
+  }
+
+  /** Whether the line is full, and the character at `index` starts a run of spaces in the middle of the string. */
+  private isFoldPoint(chars: readonly string[], index: number): boolean {
+    if (this.column <= WIDTH || index === 0 || index === chars.length - 1) return false;
+    return chars[index] === " " && chars[index - 1] !== " ";
+  }
+
+  /**
+   * Writes a line break of folded text. The first newline of a run is doubled, because a single one reads as a space.
+   */
+  private writeFoldedBreak(char: string, afterBreak: boolean): void {
+    if (!afterBreak && char === "\n") this.newline();
+    this.newline(char);
+    this.isInIndentation = true;
   }
 
   /** Writes plain and single-quoted text, which is folded at single spaces after the maximum width. */
   private writeFolded(chars: readonly string[], indent: number, mayBreak: boolean, quoted: boolean): void {
     if (quoted) this.writeIndicator("'", { needSpace: true });
     else if (!this.isAfterWhitespace) this.put(" ");
-    let afterSpace = false;
+
     let afterBreak = false;
     for (const [i, char] of chars.entries()) {
-      if (char === " ") {
-        const isBreakablePosition = !quoted || (i > 0 && i < chars.length - 1);
-        if (mayBreak && !afterSpace && this.column > WIDTH && isBreakablePosition && chars[i + 1] !== " ")
-          this.indentTo(indent);
-        else this.put(char);
-        afterSpace = true;
+      if (mayBreak && this.isFoldPoint(chars, i) && chars[i + 1] !== " ") {
+        this.indentTo(indent);
       } else if (isBreak(char)) {
-        if (!afterBreak && char === "\n") this.newline();
-        this.newline(char);
-        this.isInIndentation = true;
+        this.writeFoldedBreak(char, afterBreak);
         afterBreak = true;
       } else {
         if (afterBreak) this.indentTo(indent);
         if (quoted && char === "'") this.put("'");
         this.put(char);
         this.isInIndentation = false;
-        afterSpace = false;
         afterBreak = false;
       }
     }
+
     if (quoted) this.writeIndicator("'");
     this.isAfterWhitespace = false;
     this.isInIndentation = false;
@@ -256,20 +267,15 @@ class Emitter {
     this.writeIndicator('"', { needSpace: true });
     // If a string starts with a byte order mark, every character in it is escaped.
     const hasBom = chars[0] === "\ufeff";
-    let afterSpace = false;
     for (const [i, char] of chars.entries()) {
-      if (hasBom || !isPrintable(char) || isBreak(char) || char === '"' || char === "\\") {
+      if (hasBom || needsEscape(char)) {
         for (const escaped of escapeCharacter(char)) this.put(escaped);
-        afterSpace = false;
-      } else if (char === " ") {
-        if (mayBreak && !afterSpace && this.column > WIDTH && i > 0 && i < chars.length - 1) {
-          this.indentTo(indent);
-          if (chars[i + 1] === " ") this.put("\\");
-        } else this.put(char);
-        afterSpace = true;
+      } else if (mayBreak && this.isFoldPoint(chars, i)) {
+        this.indentTo(indent);
+        // Escape a following space, which would otherwise be read as indentation.
+        if (chars[i + 1] === " ") this.put("\\");
       } else {
         this.put(char);
-        afterSpace = false;
       }
     }
     this.writeIndicator('"');
@@ -288,6 +294,7 @@ class Emitter {
     this.newline();
     this.isInIndentation = true;
     this.isAfterWhitespace = true;
+
     let afterBreak = true;
     for (const char of chars) {
       if (isBreak(char)) {
@@ -323,21 +330,32 @@ export function compareNaturally(a: string, b: string): number {
   const left = [...a];
   const right = [...b];
   for (let i = 0; i < left.length && i < right.length; i++) {
-    if (left[i] === right[i]) continue;
-    if (isLetter(left[i]) !== isLetter(right[i])) return isLetter(left[i]) ? 1 : -1;
-    const codePointOrder = (left[i].codePointAt(0) ?? 0) - (right[i].codePointAt(0) ?? 0);
-    if (isLetter(left[i])) return codePointOrder;
-    // The strings may differ in the middle of a number, as in 100 and 11. A zero there is not a leading zero if a
-    // non-zero digit precedes it. In that case, prepend 1 to both remainders so that the zero counts.
-    let leadingDigit = 0n;
-    if (left[i] === "0" || right[i] === "0")
-      for (let j = i - 1; j >= 0 && isDigit(left[j]); j--) if (left[j] !== "0") leadingDigit = 1n;
-    const leftRun = readDigitRun(left, i, leadingDigit);
-    const rightRun = readDigitRun(right, i, leadingDigit);
-    if (leftRun.value !== rightRun.value) return leftRun.value < rightRun.value ? -1 : 1;
-    return leftRun.end - rightRun.end || codePointOrder;
+    if (left[i] !== right[i]) return compareAtFirstDifference(left, right, i);
   }
   return left.length - right.length;
+}
+
+function compareAtFirstDifference(left: readonly string[], right: readonly string[], i: number): number {
+  if (isLetter(left[i]) !== isLetter(right[i])) return isLetter(left[i]) ? 1 : -1;
+  const codePointOrder = (left[i].codePointAt(0) ?? 0) - (right[i].codePointAt(0) ?? 0);
+  if (isLetter(left[i])) return codePointOrder;
+
+  // The strings may differ in the middle of a number, as in 100 and 11. A zero there is not a leading zero if a
+  // non-zero digit precedes it. In that case, prepend 1 to both remainders so that the zero counts.
+  const hasSignificantZero = (left[i] === "0" || right[i] === "0") && followsNonZeroDigit(left, i);
+  const leadingDigit = hasSignificantZero ? 1n : 0n;
+  const leftRun = readDigitRun(left, i, leadingDigit);
+  const rightRun = readDigitRun(right, i, leadingDigit);
+  if (leftRun.value !== rightRun.value) return leftRun.value < rightRun.value ? -1 : 1;
+  return leftRun.end - rightRun.end || codePointOrder;
+}
+
+/** Whether the run of digits that ends just before `index` contains a digit other than 0. */
+function followsNonZeroDigit(chars: readonly string[], index: number): boolean {
+  for (let i = index - 1; i >= 0 && isDigit(chars[i]); i--) {
+    if (chars[i] !== "0") return true;
+  }
+  return false;
 }
 
 function readDigitRun(chars: readonly string[], start: number, leadingDigit: bigint): { value: bigint; end: number } {

@@ -31,6 +31,21 @@ function readApplied(kind: Kind, object: ApiObject): ApiObject {
   }
 }
 
+/** Finds the version of a kind in which a manager wrote. Returns undefined if a built-in kind lacks that version. */
+function findManagerVersion(
+  { kinds }: ReadServices | DecisionServices,
+  kind: Kind,
+  apiVersion: string,
+): Kind | undefined {
+  const version = kind.versions ? kind.versions.find(apiVersion) : kinds.findVersion(kind, apiVersion);
+  if (version) return version;
+  if (isRetiredKindVersion(kind, apiVersion)) return kind;
+  // For a removed version of a custom resource, upstream's converter fails rather than reporting the version as
+  // missing. An apply therefore fails until that version's managers are removed.
+  if (kind.versions) throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
+  return undefined;
+}
+
 /** Converts objects to the API versions that other managers wrote. Source: managedfields versionConverter. */
 export function createVersionConverter(
   services: ReadServices | DecisionServices,
@@ -44,27 +59,18 @@ export function createVersionConverter(
   return {
     isForm,
     convert(object, apiVersion) {
-      const version =
-        (kind.versions ? kind.versions.find(apiVersion) : kinds.findVersion(kind, apiVersion)) ??
-        (isForm(apiVersion) ? kind : undefined);
-      // For a removed version of a custom resource, upstream's converter fails rather than reporting the version as
-      // missing. An apply therefore fails until that version's managers are removed.
-      if (!version && kind.versions)
-        throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
+      const version = findManagerVersion(services, kind, apiVersion);
       if (!version) return undefined;
       const type = getMergeType(version.schema, kinds.release);
       if (kind.schema.builtIn)
         return { type, object: canonicalize(version, convert(readApplied(kind, object), kind, version)) };
+
       // Custom objects are converted without pruning. The caller detects fields that violate the target schema.
       if (object.apiVersion === apiVersion) return { type, object };
       const typedObject = { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object };
-      return {
-        type,
-        object:
-          "callExternal" in services && usesConversionWebhook(kind)
-            ? convertInDecision(services, typedObject, version)
-            : { ...typedObject, apiVersion },
-      };
+      if ("callExternal" in services && usesConversionWebhook(kind))
+        return { type, object: convertInDecision(services, typedObject, version) };
+      return { type, object: { ...typedObject, apiVersion } };
     },
   };
 }

@@ -43,9 +43,9 @@ export interface ObjectChange {
 
 /**
  * Updates an existing object. PUT, PATCH, apply, subresource updates and the in-process `modify` all go through here.
- * Source: registry.Store.Update and rest.BeforeUpdate. Order: transform → mutating admission → resourceVersion check →
- * strategy → validation → validating admission → store; an update that changes nothing stores nothing; one that empties
- * the finalizers of a deleted object removes it.
+ * The steps are: transform, mutating admission, resourceVersion check, strategy, validation, validating admission and
+ * storage. An update that changes nothing stores nothing. An update that removes the last finalizer of a terminating
+ * object deletes the object. Source: registry.Store.Update and rest.BeforeUpdate.
  */
 export async function mutate(
   services: Services,
@@ -77,6 +77,21 @@ export function mutateInTransaction(
   commitInTransaction(services, target.kind, key, (current) => planUpdate(services, ctx, target, change, current));
 }
 
+/** Decides an update of an object that does not exist, which creates the object if the change allows that. */
+function planCreateByUpdate(
+  services: DecisionServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  change: ObjectChange,
+): CommitDecision {
+  const { kind } = target;
+  if (!change.allowCreate) throw notFound(resourceName(kind), target.name);
+  if (change.uid) throw uidPreconditionError(target, ctx.dryRun, change.uid, undefined);
+  const object = change.transform(undefined, services);
+  ensureNamespace(object, kind, target.namespace);
+  return createByUpdate(services, ctx, target, object);
+}
+
 /** Runs the steps listed at `mutate`, and returns whether to store, delete or keep the object. */
 function planUpdate(
   services: DecisionServices,
@@ -86,15 +101,10 @@ function planUpdate(
   current: ApiObject | undefined,
 ): CommitDecision {
   const { kind, subresource } = target;
-  if (!current) {
-    if (!change.allowCreate) throw notFound(resourceName(kind), target.name);
-    if (change.uid) throw uidPreconditionError(target, ctx.dryRun, change.uid, undefined);
-    const object = change.transform(undefined, services);
-    ensureNamespace(object, kind, target.namespace);
-    return createByUpdate(services, ctx, target, object);
-  }
+  if (!current) return planCreateByUpdate(services, ctx, target, change);
   if (change.uid && change.uid !== current.metadata.uid)
     throw uidPreconditionError(target, ctx.dryRun, change.uid, current);
+
   const hook = getResourceHook(services, kind);
   const restored = hook?.restoreHiddenFields?.(current) ?? current;
   const object = change.transform(restored, services);
@@ -113,9 +123,10 @@ function planUpdate(
     old: current,
   };
   const isMutated = !admissionView && services.admission.admit(attributes, ctx, services);
-  dedupOwnerReferences(object, ctx, true);
+  dedupOwnerReferences(object, ctx, /* afterAdmission */ true);
   hook?.authorizeUpdate?.(object, current, target, ctx, services);
   ensureCurrentResourceVersion(target, object, current);
+
   hook?.beginUpdate?.(object, current, subresource, ctx, services);
   const next = beforeUpdate(services, ctx, target, object, current);
   const viewAttributes = admissionView
@@ -124,7 +135,7 @@ function planUpdate(
   services.admission.validate({ ...attributes, ...viewAttributes }, ctx, services);
 
   if (shouldDeleteDuringUpdate(next, current) && (hook?.canDelete?.(next) ?? true)) {
-    // watchers see the stored object deleted, while the client gets its updated object back
+    // Watchers see the stored object deleted, while the client gets its updated object back.
     return { action: "delete", object: current, response: next };
   }
   if (!sameContent(next, current)) return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
@@ -157,7 +168,8 @@ function ensureCurrentResourceVersion(target: RequestTarget, object: ApiObject, 
   const version = object.metadata.resourceVersion ?? "";
   const versionError = version === "" ? undefined : validateResourceVersion(version);
   if (versionError !== undefined) throw bareError(versionError);
-  if (version === "" || /^0+$/.test(version)) {
+  const isUnconditional = version === "" || /^0+$/.test(version);
+  if (isUnconditional) {
     if (kind.allowUnconditionalUpdate === false)
       throw invalid({ group: kind.group, kind: kind.resource }, target.name, [
         {
@@ -166,12 +178,36 @@ function ensureCurrentResourceVersion(target: RequestTarget, object: ApiObject, 
           message: "Invalid value: 0: must be specified for an update",
         },
       ]);
-    // validation requires a resourceVersion even for an unconditional update
+    // Validation requires a resourceVersion even for an unconditional update.
     object.metadata.resourceVersion = current.metadata.resourceVersion;
     return;
   }
   if (Number(version) !== Number(current.metadata.resourceVersion))
     throw conflict(resourceName(kind), target.name, OPTIMISTIC_LOCK);
+}
+
+function restoreServerOwnedMetadata(
+  { metadata: meta }: ApiObject,
+  { metadata: old }: ApiObject,
+  dryRun: boolean,
+): void {
+  meta.uid ||= old.uid;
+  meta.creationTimestamp = old.creationTimestamp;
+  // selfLink is never stored (PrepareObjectForStorage), but a dry run echoes it.
+  if (!dryRun) meta.selfLink = undefined;
+  if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
+  meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
+}
+
+function updateWarnings(
+  { kinds }: DecisionServices,
+  { kind, subresource }: RequestTarget,
+  object: ApiObject,
+  current: ApiObject,
+): string[] {
+  const view = subresource ? getSubresourceView(kind, subresource) : undefined;
+  const warnings = view ? view.warningsOnUpdate?.(object, current) : kind.warnings?.(object, current, kinds.release);
+  return warnings ?? [];
 }
 
 /**
@@ -196,14 +232,8 @@ function beforeUpdate(
     release,
     hasDroppedFields,
   });
-  const meta = object.metadata;
-  const old = current.metadata;
-  meta.uid ||= old.uid;
-  meta.creationTimestamp = old.creationTimestamp;
-  // selfLink is never stored (PrepareObjectForStorage), but a dry run echoes it
-  if (!ctx.dryRun) meta.selfLink = undefined;
-  if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
-  meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
+  restoreServerOwnedMetadata(object, current, ctx.dryRun);
+
   const hookErrors = getResourceHook(services, kind)?.validate?.(object, current, target, ctx, services);
   const errors = adjustErrors(
     release,
@@ -212,14 +242,12 @@ function beforeUpdate(
     object,
     current,
   );
-  if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
-  const view = subresource ? getSubresourceView(kind, subresource) : undefined;
-  // the cluster's own components ignore warnings
-  let warnings: string[] | undefined;
-  if (ctx.trusted) warnings = undefined;
-  else if (view) warnings = view.warningsOnUpdate?.(object, current);
-  else warnings = kind.warnings?.(object, current, release);
-  for (const warning of adjustWarnings(release, warnings ?? [])) ctx.warn(warning);
+  if (errors.length) throw invalid(invalidKind(kind), object.metadata.name ?? "", errors);
+
+  // The cluster's own components ignore warnings.
+  const warnings = ctx.trusted ? [] : updateWarnings(services, target, object, current);
+  for (const warning of adjustWarnings(release, warnings)) ctx.warn(warning);
+
   const next = canonicalize(kind, object, current);
   next.metadata.resourceVersion = current.metadata.resourceVersion;
   return ignoreTimestamps(current, next);

@@ -131,20 +131,22 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (wasWrittenWithSchema(entry, kind)) return entry;
   const converted = findConverted(entry, kind);
   if (converted) return converted;
-  // Built-in kinds are converted in process. The rest of this function handles custom objects.
-  if (kind.schema.builtIn)
-    return cacheConverted(entry, {
-      kind,
-      entry: new ServedEntry(entry, toServedVersion(kind, decodeEntry(entry, storedKind(kind))), kind.schema),
-    });
+  const served = kind.schema.builtIn ? convertBuiltInEntry(entry, kind) : convertCustomEntry(entry, kind);
+  return cacheConverted(entry, { kind, entry: served });
+}
+
+function convertBuiltInEntry(entry: KeyValue, kind: Kind): KeyValue {
+  const stored = decodeEntry(entry, storedKind(kind));
+  return new ServedEntry(entry, toServedVersion(kind, stored), kind.schema);
+}
+
+function convertCustomEntry(entry: KeyValue, kind: Kind): KeyValue {
   const stored = readWrittenObject(entry, kind);
   const version = writtenVersion(stored, kind);
-  if (version === kind) return cacheConverted(entry, { kind, entry: readWithSchema(entry, kind, stored) });
+  if (version === kind) return readWithSchema(entry, kind, stored);
   if (usesConversionWebhook(kind)) throw new PendingDecision(() => convertEntry(entry, kind));
-  return cacheConverted(entry, {
-    kind,
-    entry: wrapConverted(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) }),
-  });
+  // Without a webhook, a conversion changes only the apiVersion.
+  return wrapConverted(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) });
 }
 
 /** Reads a custom object in the version in which it was written. */
@@ -225,19 +227,18 @@ function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
  */
 export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void> {
   const version = writtenVersion(readWrittenObject(entry, kind), kind);
-  if (version !== kind)
-    cacheConverted(entry, {
-      kind,
-      entry: wrapConverted(entry, kind, await convertByWebhook(decodeEntry(entry, version), kind)),
-    });
+  if (version === kind) return;
+  const converted = await convertByWebhook(decodeEntry(entry, version), kind);
+  cacheConverted(entry, { kind, entry: wrapConverted(entry, kind, converted) });
 }
 
 /** Starts concurrent webhook conversions for the entries. Throws PendingDecision until all have finished. */
 export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void {
   if (!usesConversionWebhook(kind)) return;
-  const needsWebhook = (entry: KeyValue): boolean =>
-    !(entry instanceof ServedEntry || wasWrittenWithSchema(entry, kind) || findConverted(entry, kind)) &&
-    writtenVersion(readWrittenObject(entry, kind), kind) !== kind;
+  const needsWebhook = (entry: KeyValue): boolean => {
+    if (entry instanceof ServedEntry || wasWrittenWithSchema(entry, kind) || findConverted(entry, kind)) return false;
+    return writtenVersion(readWrittenObject(entry, kind), kind) !== kind;
+  };
   const unconverted = entries.filter(needsWebhook);
   if (unconverted.length > 0)
     throw new PendingDecision(() => forEachConcurrently(unconverted, (entry) => convertEntry(entry, kind)));
@@ -312,7 +313,7 @@ export function encodeAt(object: ApiObject, revision: number, schema?: KindSchem
   if (schema?.builtIn !== false) {
     return { bytes: serializeForStorage(memo), memo, form: BUILT_IN_FORM };
   }
-  // custom objects are stored with their version, because the storage version may change
+  // Custom objects are stored with their version, because the storage version may change.
   const bytes = Buffer.from(storedText(withSortedKeys(memo)));
   writeSchemas.set(bytes, schema);
   return { bytes, memo };
@@ -384,27 +385,24 @@ export function sameContent(a: ApiObject, b: ApiObject): boolean {
   );
 }
 
+const isComposite = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+
 const isEmpty = (value: unknown): boolean =>
-  value === undefined ||
-  (typeof value === "object" && value !== null && !(value instanceof RawText) && Object.keys(value).length === 0);
+  value === undefined || (isComposite(value) && !(value instanceof RawText) && Object.keys(value).length === 0);
 
 /** Like `sameJson`, but empty values equal missing ones. */
 export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
   if (a === b || (isEmpty(a) && isEmpty(b))) return true;
-  if (
-    typeof a !== "object" ||
-    typeof b !== "object" ||
-    a === null ||
-    b === null ||
-    Array.isArray(a) !== Array.isArray(b)
-  )
-    return false;
+  if (!isComposite(a) || !isComposite(b) || Array.isArray(a) !== Array.isArray(b)) return false;
   if (a instanceof RawText || b instanceof RawText) return sameJson(a, b);
-  if (Array.isArray(a) && a.length !== (b as unknown[]).length) return false;
-  const x = a as Record<string, unknown>;
-  const y = b as Record<string, unknown>;
-  for (const key in x) if (!equalIgnoringEmpty(x[key], y[key])) return false;
-  for (const key in y) if (x[key] === undefined && !isEmpty(y[key])) return false;
+  if (Array.isArray(a) && a.length !== b.length) return false;
+
+  for (const key in a) {
+    if (!equalIgnoringEmpty(a[key], b[key])) return false;
+  }
+  for (const key in b) {
+    if (a[key] === undefined && !isEmpty(b[key])) return false;
+  }
   return true;
 }
 

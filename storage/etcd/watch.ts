@@ -21,6 +21,30 @@ const TYPE = { put: EventType.PUT, delete: EventType.DELETE } as const;
 const FILTERS = { 0: "put", 1: "delete" } as const;
 /** The maximum number of responses buffered for a slow client. Beyond it the stream fails, to bound memory use. */
 const MAX_BUFFERED_RESPONSES = 10_000;
+/** The watch ID of a progress response, which applies to all watches of the stream. */
+const ALL_WATCHES = -1n;
+
+type SendWatchResponse = (fields: WatchFields, revision?: number) => void;
+
+/** Creates a store listener that sends the events which match a watch's key range and filters. */
+function createEventSender(
+  request: WatchCreateRequest,
+  watchId: bigint,
+  codec: EtcdOptions["codec"],
+  send: SendWatchResponse,
+): (events: readonly StoreEvent[]) => void {
+  const excluded = new Set(request.filters.map((filter) => FILTERS[filter as 0 | 1]));
+  return (events) => {
+    const matching = events.filter(({ key, type }) => !excluded.has(type) && rangeContains(request, key));
+    if (matching.length === 0) return;
+    const messages = matching.map(({ type, key, revision, entry, previous }) => ({
+      type: TYPE[type],
+      kv: type === "put" ? toKeyValueMessage(entry, codec) : { key: Buffer.from(key), modRevision: BigInt(revision) },
+      prevKv: request.prevKv && previous ? toKeyValueMessage(previous, codec) : undefined,
+    }));
+    send({ watchId, events: messages }, matching.at(-1)?.revision);
+  };
+}
 
 /**
  * Handles the Watch RPC, which multiplexes any number of watches on one stream. Source: etcdserver/api/v3rpc/watch.go.
@@ -34,7 +58,7 @@ const watchHandler =
       for (const watch of watches.values()) watch.stop();
       watches.clear();
     };
-    const send = (fields: WatchFields, revision = store.revision): void => {
+    const send: SendWatchResponse = (fields, revision = store.revision) => {
       if (call.writableLength > MAX_BUFFERED_RESPONSES) {
         stopWatches();
         call.emit(
@@ -46,21 +70,14 @@ const watchHandler =
       call.write({ header: responseHeader(revision), ...fields });
     };
 
+    /** Uses the ID that the client asks for, unless it is unset or taken. */
+    const allocateWatchId = (requested: bigint): bigint =>
+      requested > 0n && !watches.has(requested) ? requested : nextWatchId++;
+
     const createWatch = (request: WatchCreateRequest): void => {
-      const watchId = request.watchId > 0n && !watches.has(request.watchId) ? request.watchId : nextWatchId++;
+      const watchId = allocateWatchId(request.watchId);
       const cancel = (fields: WatchFields): void => send({ watchId, created: true, canceled: true, ...fields });
-      const excluded = new Set(request.filters.map((filter) => FILTERS[filter as 0 | 1]));
-      const onEvents = (events: readonly StoreEvent[]): void => {
-        const matching = events.filter(({ key, type }) => !excluded.has(type) && rangeContains(request, key));
-        if (matching.length === 0) return;
-        const messages = matching.map(({ type, key, revision, entry, previous }) => ({
-          type: TYPE[type],
-          kv:
-            type === "put" ? toKeyValueMessage(entry, codec) : { key: Buffer.from(key), modRevision: BigInt(revision) },
-          prevKv: request.prevKv && previous ? toKeyValueMessage(previous, codec) : undefined,
-        }));
-        send({ watchId, events: messages }, matching.at(-1)?.revision);
-      };
+      const onEvents = createEventSender(request, watchId, codec, send);
       try {
         const prefix = rangePrefix(request);
         const after = request.startRevision > 0n ? Number(request.startRevision) - 1 : store.revision;
@@ -73,14 +90,16 @@ const watchHandler =
       }
     };
 
+    const cancelWatch = (watchId: bigint): void => {
+      watches.get(watchId)?.stop();
+      const existed = watches.delete(watchId);
+      if (existed) send({ watchId, canceled: true });
+    };
+
     call.on("data", ({ requestUnion: request }: WatchRequest) => {
       if (request.case === "createRequest") createWatch(request.value);
-      else if (request.case === "progressRequest") send({ watchId: -1n });
-      else if (request.case === "cancelRequest") {
-        const { watchId } = request.value;
-        watches.get(watchId)?.stop();
-        if (watches.delete(watchId)) send({ watchId, canceled: true });
-      }
+      else if (request.case === "progressRequest") send({ watchId: ALL_WATCHES });
+      else if (request.case === "cancelRequest") cancelWatch(request.value.watchId);
     });
     call.on("end", () => {
       stopWatches();

@@ -11,6 +11,7 @@ import { CHECK_COST, LIST_COST, PATTERN_FACTOR, STRING_FACTOR, STRUCT_COST } fro
 interface CelCall {
   readonly name: string;
   readonly overload: Overload | undefined;
+  /** Whether this is a method call. Its receiver is then the first of `args`. */
   readonly member: boolean;
   readonly args: Arguments;
 }
@@ -34,25 +35,36 @@ const estimateListTraversal: Estimate = (args) => {
   return { cost: multiply(size, isText(elementType.kind) ? add(ONE, traversalCost(element)) : ONE) };
 };
 
+/**
+ * An extreme case of `replace`. An empty search string matches at every position. Otherwise the extreme is that either
+ * nothing or everything is replaced.
+ */
+interface ReplaceBound {
+  readonly replacements: number;
+  readonly retainedLength: number;
+}
+
+function longestReplaceResult(size: CostRange, searchSize: CostRange, replacementSize: CostRange): ReplaceBound {
+  if (searchSize.min === 0) return { replacements: Math.min(size.max + 1, MAX_COST), retainedLength: size.max };
+  if (replacementSize.max <= searchSize.min) return { replacements: 0, retainedLength: size.max };
+  return { replacements: Math.ceil(size.max / searchSize.min), retainedLength: 0 };
+}
+
+function shortestReplaceResult(size: CostRange, searchSize: CostRange, replacementSize: CostRange): ReplaceBound {
+  if (searchSize.max === 0) return { replacements: Math.min(size.min + 1, MAX_COST), retainedLength: size.min };
+  if (searchSize.max <= replacementSize.min) return { replacements: 0, retainedLength: size.min };
+  return { replacements: Math.ceil(size.min / searchSize.max), retainedLength: 0 };
+}
+
 /** Estimates `replace`. The result's size is the size of the replacements plus the retained text. */
 const estimateReplace: Estimate = (args) => {
   const { size } = args[0];
   const searchSize = args[1].size;
   const replacementSize = args[2].size;
-  // Each bound is a pair: the number of replacements, and the length of the retained text. An empty search string
-  // matches at every position. Otherwise the extreme case is that either nothing or everything is replaced.
-  let upper: [replacements: number, retainedLength: number];
-  if (searchSize.min === 0) upper = [Math.min(size.max + 1, MAX_COST), size.max];
-  else if (replacementSize.max <= searchSize.min) upper = [0, size.max];
-  else upper = [Math.ceil(size.max / searchSize.min), 0];
-  let lower: [replacements: number, retainedLength: number];
-  if (searchSize.max === 0) lower = [Math.min(size.min + 1, MAX_COST), size.min];
-  else if (searchSize.max <= replacementSize.min) lower = [0, size.min];
-  else lower = [Math.ceil(size.min / searchSize.max), 0];
-  const [replacementCount, retainedSize] = [0, 1].map((i) => ({ min: lower[i], max: upper[i] })) as [
-    CostRange,
-    CostRange,
-  ];
+  const shortest = shortestReplaceResult(size, searchSize, replacementSize);
+  const longest = longestReplaceResult(size, searchSize, replacementSize);
+  const replacementCount = { min: shortest.replacements, max: longest.replacements };
+  const retainedSize = { min: shortest.retainedLength, max: longest.retainedLength };
   return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(replacementCount, replacementSize), retainedSize) };
 };
 
@@ -123,6 +135,9 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ["validate", (args) => ({ cost: scale(traversalCost(args[1].size), MAX_FORMAT_PATTERN_LENGTH * PATTERN_FACTOR) })],
 ]);
 
+/** Matches the names of the network, quantity, version and authorization types, which compare at a fixed cost. */
+const FIXED_COST_TYPE_NAME = /^(?:net\.|kubernetes\.(?:Quantity|Semver|authorization\.))/;
+
 /** Returns the cost of comparing two values of a Kubernetes library type, or undefined for other types. */
 function libraryEqualityCost(args: Arguments): CostRange | undefined {
   const a = args[0];
@@ -130,13 +145,33 @@ function libraryEqualityCost(args: Arguments): CostRange | undefined {
   if (a.type.name !== b.type.name) return undefined;
   if (a.type.name === "kubernetes.NamedFormat") return scale({ min: 1, max: MAX_FORMAT_NAME_LENGTH }, STRING_FACTOR);
   if (a.type.name === "kubernetes.URL") return scale({ min: 1, max: b.isComputed ? b.size.max : 1 }, STRING_FACTOR);
-  return /^(?:net\.|kubernetes\.(?:Quantity|Semver|authorization\.))/.test(a.type.name) ? ONE : undefined;
+  return FIXED_COST_TYPE_NAME.test(a.type.name) ? ONE : undefined;
 }
 
 const comparisonCost = (args: Arguments): CostRange => {
   const max = Math.min(args[0].size.max, args[1].size.max);
   return scale({ min: max > 0 ? 1 : 0, max }, STRING_FACTOR);
 };
+
+/** A character takes 1 to 4 bytes in UTF-8. */
+const MAX_BYTES_PER_CHARACTER = 4;
+
+const estimateStringToBytes = (size: CostRange): CallEstimate => ({
+  cost: traversalCost(size),
+  size: { min: size.min, max: Math.min(size.max * MAX_BYTES_PER_CHARACTER, MAX_COST) },
+});
+
+const estimateBytesToString = (size: CostRange): CallEstimate => ({
+  cost: traversalCost(size),
+  size: { min: Math.floor(size.min / MAX_BYTES_PER_CHARACTER), max: size.max },
+});
+
+/** Estimates `+`, which also concatenates strings, bytes and lists. */
+function estimateAddition(args: Arguments, firstArgumentKind: string | undefined): CallEstimate {
+  if (!isText(firstArgumentKind) && firstArgumentKind !== "list") return { cost: ONE };
+  const size = add(args[0].size, args[1].size);
+  return { cost: firstArgumentKind === "list" ? ONE : traversalCost(size), size };
+}
 
 /** Returns the cost of a call whose overload is known, without the cost of its arguments. */
 export function estimateCall({ name, overload, member, args }: CelCall): CallEstimate {
@@ -147,18 +182,9 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
     case "format":
       return { cost: traversalCost(args[0].size) };
     case "bytes":
-      // A character takes 1 to 4 bytes in UTF-8.
-
-      return firstArgumentKind === "string"
-        ? {
-            cost: traversalCost(args[0].size),
-            size: { min: args[0].size.min, max: Math.min(args[0].size.max * 4, MAX_COST) },
-          }
-        : { cost: ONE };
+      return firstArgumentKind === "string" ? estimateStringToBytes(args[0].size) : { cost: ONE };
     case "string":
-      return firstArgumentKind === "bytes"
-        ? { cost: traversalCost(args[0].size), size: { min: Math.floor(args[0].size.min / 4), max: args[0].size.max } }
-        : { cost: ONE };
+      return firstArgumentKind === "bytes" ? estimateBytesToString(args[0].size) : { cost: ONE };
     case "strings.quote":
       // For a string of unknown size, upstream's calculation of the maximum size overflows to zero. The modulo
       // reproduces that.
@@ -175,11 +201,8 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
       return { cost: member ? regexCost(args[0].size, args[1].size) : ONE };
     case "contains":
       return { cost: multiply(traversalCost(args[0].size), traversalCost(args[1].size)) };
-    case "_+_": {
-      if (!isText(firstArgumentKind) && firstArgumentKind !== "list") return { cost: ONE };
-      const size = add(args[0].size, args[1].size);
-      return { cost: firstArgumentKind === "list" ? ONE : traversalCost(size), size };
-    }
+    case "_+_":
+      return estimateAddition(args, firstArgumentKind);
     case "_==_":
       return { cost: libraryEqualityCost(args) ?? comparisonCost(args) };
     case "_!=_":

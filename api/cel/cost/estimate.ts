@@ -87,8 +87,11 @@ class Estimator {
         return this.callCost(expr);
       case "list":
         return add(fixed(LIST_COST), this.collectionCost(expr, "list", [], expr.elements));
-      case "map":
-        return add(fixed(MAP_COST), this.collectionCost(expr, "map", expr.entries.map((entry) => entry.key), expr.entries.map((entry) => entry.value))); // biome-ignore format: one line
+      case "map": {
+        const keys = expr.entries.map((entry) => entry.key);
+        const values = expr.entries.map((entry) => entry.value);
+        return add(fixed(MAP_COST), this.collectionCost(expr, "map", keys, values));
+      }
       case "struct":
         return add(fixed(STRUCT_COST), ...expr.fields.map((field) => this.cost(field.value)));
       case "comprehension":
@@ -118,41 +121,57 @@ class Estimator {
     if (expr.name === "_&&_" || expr.name === "_||_")
       return { min: argumentCosts[0].min, max: add(argumentCosts[0], argumentCosts[1]).max };
     if (expr.name === "_?_:_") return this.conditionalCost(expr.args as [Expr, Expr, Expr], expr, argumentCosts);
+
+    const receiver = callee?.member ? expr.target : undefined;
+    const receiverCost = receiver ? this.cost(receiver) : ZERO;
+    const estimate = this.estimateOverloads(expr, receiver ? [receiver, ...expr.args] : expr.args);
+    if (expr.name === "_+_") this.recordUnionOfEntrySizes(expr, expr.args[0], expr.args[1]);
+    if (estimate?.size) this.sizes.set(expr, estimate.size);
+    return add(receiverCost, estimate?.cost ?? ZERO, ...argumentCosts);
+  }
+
+  /** Returns an estimate that covers every overload to which a call may resolve. */
+  private estimateOverloads(expr: Expr & { kind: "call" }, operands: readonly Expr[]): CallEstimate | undefined {
+    const callee = this.facts.calls.get(expr);
+    const name = callee?.name ?? expr.name;
     const member = callee?.member ?? false;
-    const targetCost = member && expr.target ? this.cost(expr.target) : ZERO;
-    const callArguments = (member && expr.target ? [expr.target, ...expr.args] : expr.args).map((arg) =>
-      this.describeArgument(arg),
-    ) as unknown as Parameters<Estimate>[0];
+    const args = operands.map((operand) => this.describeArgument(operand)) as unknown as Parameters<Estimate>[0];
+
     let estimate: CallEstimate | undefined;
     for (const overload of callee?.overloads ?? UNKNOWN_OVERLOAD) {
-      estimate = unionEstimates(
-        estimate,
-        estimateCall({ name: callee?.name ?? expr.name, overload, member, args: callArguments }),
-      );
-      // Indexing yields one element, so the result has the size and the path of the container's elements.
-      const container = expr.name === "_[_]" ? overload?.args[0]?.kind : undefined;
-      if (container === "list" || container === "map") {
-        const { size: _, ...withoutSize } = estimate;
-        const size = this.entrySizes(expr.args[0])?.value;
-        estimate = size ? { ...withoutSize, size } : withoutSize;
-        this.paths.set(expr, [...this.pathOf(expr.args[0]), container === "list" ? "@items" : "@values"]);
-      }
+      estimate = unionEstimates(estimate, estimateCall({ name, overload, member, args }));
+      if (expr.name === "_[_]") estimate = this.applyIndexing(expr, overload, estimate);
       const size = estimate.size ?? this.sizeOf(expr);
       if (size) estimate = { ...estimate, size };
     }
-    if (expr.name === "_+_") this.recordUnionOfEntrySizes(expr, expr.args[0], expr.args[1]);
-    if (estimate?.size) this.sizes.set(expr, estimate.size);
-    return add(targetCost, estimate?.cost ?? ZERO, ...argumentCosts);
+    return estimate;
+  }
+
+  /**
+   * Indexing a list or map yields one element. Records the path of the container's elements for the result, and returns
+   * the estimate with their size.
+   */
+  private applyIndexing(
+    expr: Expr & { kind: "call" },
+    overload: Overload | undefined,
+    estimate: CallEstimate,
+  ): CallEstimate {
+    const container = overload?.args[0]?.kind;
+    if (container !== "list" && container !== "map") return estimate;
+    this.paths.set(expr, [...this.pathOf(expr.args[0]), container === "list" ? "@items" : "@values"]);
+    const { size: _, ...withoutSize } = estimate;
+    const size = this.entrySizes(expr.args[0])?.value;
+    return size ? { ...withoutSize, size } : withoutSize;
   }
 
   private conditionalCost(
     [, whenTrue, whenFalse]: readonly [Expr, Expr, Expr],
     expr: Expr,
-    costs: readonly [CostRange, CostRange, CostRange],
+    [conditionCost, costWhenTrue, costWhenFalse]: readonly [CostRange, CostRange, CostRange],
   ): CostRange {
     this.recordUnionOfEntrySizes(expr, whenTrue, whenFalse);
     this.sizes.set(expr, union(this.sizeOf(whenTrue) ?? UNKNOWN, this.sizeOf(whenFalse) ?? UNKNOWN));
-    return add(costs[0], union(costs[1], costs[2]));
+    return add(conditionCost, union(costWhenTrue, costWhenFalse));
   }
 
   private describeArgument(expr: Expr): Argument {

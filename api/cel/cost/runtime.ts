@@ -3,6 +3,7 @@
  * CallCost.
  */
 import type { Callee } from "../checker.js";
+import type { Overload } from "../declarations.js";
 import { isMap, mapEntries, mapSize } from "../evaluate/maps.js";
 import { Optional } from "../evaluate/optional.js";
 import { Aborted, type CelResult } from "../evaluate/step.js";
@@ -75,13 +76,14 @@ const selfCompareCost = (list: CelResult): number => {
   if (list instanceof CelError)
     throw new Aborted(
       "internal error: interface conversion: *types.Err is not traits.Lister: missing method Add",
-      false,
+      /* exceeded */ false,
     );
   const first = Array.isArray(list) ? list[0] : undefined;
   const hasTextElements = typeof first === "string" || first instanceof Uint8Array;
   return newListCost(sizeOf(list) ** 2 * (hasTextElements ? 2 + STRING_FACTOR : 2));
 };
 
+/** Returns a map entry for each of the space-separated function names. */
 const entriesFor = (names: string, cost: Cost): [string, Cost][] => names.split(" ").map((name) => [name, cost]);
 
 /** Functions whose cost is not 1, by name. */
@@ -130,35 +132,45 @@ const equalityCost = (a: CelResult, b: CelResult): number => (isLibraryValue(a) 
 const concatCost = (a: CelResult, b: CelResult): number =>
   1 + (Array.isArray(a) && Array.isArray(b) ? surcharge(a.length + b.length) : 0);
 
+/** The number of characters per unit of surcharge. */
+const CHARACTERS_PER_COST_UNIT = 20;
+
 /** Returns the cost of a call that scans a string. Upstream charges 1, and we add a surcharge for very long strings. */
-const scanCost = (text: CelResult): number => 1 + (typeof text === "string" ? surcharge(text.length, 20) : 0);
+const scanCost = (text: CelResult): number =>
+  1 + (typeof text === "string" ? surcharge(text.length, CHARACTERS_PER_COST_UNIT) : 0);
+
+/** Returns the cost of `size`, with a surcharge for large values other than strings and lists, such as maps. */
+function sizeCallCost(value: CelResult, _: CelResult, size: CelResult): number {
+  if (typeof size !== "number" || typeof value !== "object" || Array.isArray(value)) return 1;
+  return 1 + surcharge(size, KEYS_PER_COST_UNIT);
+}
 
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
 /** Returns a call's cost. Standard functions have a specific cost only if the call resolves to a single overload. */
 export function callCost({ name, overloads, member }: Callee): Cost {
+  const onlyOverload = overloads.length === 1 ? overloads[0] : undefined;
   const namedCost = BY_NAME.get(name);
   // If `containsIP` or `containsCIDR` gets a string argument, add the cost of parsing it.
-  if (
-    typeof namedCost === "function" &&
-    /^contains./.test(name) &&
-    overloads.length === 1 &&
-    overloads[0]?.args[1]?.kind === "string"
-  )
+  const parsesArgument = /^contains./.test(name) && onlyOverload?.args[1]?.kind === "string";
+  if (typeof namedCost === "function" && parsesArgument)
     return (cidr, other, result) => namedCost(cidr, other, result) + traversalCost(other);
   if (namedCost !== undefined) return namedCost;
-  if (name === "_==_") return equalityCost;
-  if (name === "_!=_") return comparisonCost;
-  const overloadCost = overloads.length === 1 ? BY_OVERLOAD.get(name) : undefined;
-  if (overloadCost !== undefined) return overloadCost;
-  const kind = overloads.length === 1 ? overloads[0]?.args[0]?.kind : undefined;
+
+  const overloadCost = onlyOverload ? BY_OVERLOAD.get(name) : undefined;
+  return overloadCost ?? standardCallCost(name, onlyOverload, member);
+}
+
+/** Returns the cost of an operator or standard function. `onlyOverload` is set if exactly one overload matches. */
+function standardCallCost(name: string, onlyOverload: Overload | undefined, member: boolean): Cost {
+  const kind = onlyOverload?.args[0]?.kind;
   switch (name) {
+    case "_==_":
+      return equalityCost;
+    case "_!=_":
+      return comparisonCost;
     case "size":
-      return (value, _, size) =>
-        1 +
-        (typeof size === "number" && typeof value === "object" && !Array.isArray(value)
-          ? surcharge(size, KEYS_PER_COST_UNIT)
-          : 0);
+      return sizeCallCost;
     case "charAt":
       return scanCost;
     case "format":
@@ -173,7 +185,7 @@ export function callCost({ name, overloads, member }: Callee): Cost {
     case "string":
       return kind === "bytes" ? traversalCost : 1;
     case "@in":
-      return overloads.length === 1 && overloads[0]?.args[1]?.kind === "list" ? (_, list) => sizeOf(list) : 1;
+      return onlyOverload?.args[1]?.kind === "list" ? (_, list) => sizeOf(list) : 1;
     case "_<_":
     case "_<=_":
     case "_>_":

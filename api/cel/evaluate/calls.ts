@@ -31,14 +31,14 @@ function chargeCall(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResu
 /** Compiles a binary operator. Both operands are always evaluated and the call is charged, even if an operand fails. */
 function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
   const operator = BINARY[name];
+  const apply = (left: CelResult, right: CelResult): CelResult => {
+    if (isFailed(left)) return left;
+    return isFailed(right) ? right : invoke(operator, left, right);
+  };
   const slowPath = (frame: EvaluationFrame, left: CelResult, right: CelResult): CelResult =>
-    chargeCall(
-      frame,
-      cost,
-      left,
-      right,
-      isFailed(left) ? left : isFailed(right) ? right : invoke(operator, left, right),
-    );
+    chargeCall(frame, cost, left, right, apply(left, right));
+
+  // The fast path handles two JavaScript numbers. It returns undefined to fall back to the slow path.
   const fastPath = FAST_OPERATORS[name];
   if (!fastPath) return (frame) => slowPath(frame, a(frame), b(frame));
   return (frame) => {
@@ -72,7 +72,10 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
   };
 }
 
-/** Compiles `or` and `orValue`, which evaluate their argument only if the optional is empty. The call is free. */
+/**
+ * Compiles `or` and `orValue`, which evaluate their argument only if the optional is empty. `unwrap` is true for
+ * `orValue`. The call is free.
+ */
 export function alternativeStep(
   unwrap: boolean,
   a: CelStep,
@@ -90,51 +93,62 @@ export function alternativeStep(
 const lookUpFunction = (table: Readonly<Record<string, LibraryFunction>>, name: string): LibraryFunction | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
-/** Compiles a call to a closure. `hasConstantRegex` is true if upstream precompiles the call's regular expression. */
-export function callStep(
+/** Calls a function with evaluated arguments. A failure is returned instead of thrown. */
+type BoundCelFunction = (...values: CelValue[]) => CelResult;
+
+/** Finds a function's implementation, and adds the check of its arguments where needed. */
+function bindFunction(
   callee: Callee,
-  args: readonly CelStep[],
   types: readonly CelType[],
   hasConstantRegex: boolean,
-): CelStep {
+): BoundCelFunction | undefined {
   const { name } = callee;
-  const cost = callCost(callee);
-  const [a, b] = args as [CelStep, CelStep];
-  if (name === "_==_" || name === "_!=_") return equalityStep(name === "_==_", a, b, cost);
-  if (Object.hasOwn(BINARY, name)) return binaryStep(name, a, b, cost);
-  // Treat errors and other non-boolean values as true, so that a comprehension continues and a later element can decide
-  // the result.
-  if (name === "@not_strictly_false")
-    return (frame) => {
-      const value = a(frame);
-      frame.cost++;
-      return typeof value === "boolean" ? value : true;
-    };
   // An unguarded function is called without first checking its arguments against its overloads.
   const unguarded = lookUpFunction(UNARY, name) ?? lookUpFunction(UNGUARDED, name);
   const fn =
     unguarded ?? lookUpFunction(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : lookUpFunction(LIBRARY, name));
-  if (!fn) return () => new CelError(`no such overload: ${name}`);
+  if (!fn) return undefined;
+
   // `flatten` also accepts a list that is already flat, although its signature wants a list of lists.
   const skipsOverloadCheck = unguarded !== undefined || name === "flatten" || types.every(isConcreteType);
-  const overloadError = (values: readonly CelValue[]): CelError | undefined => {
+  if (skipsOverloadCheck) return (...values) => invoke(fn, ...values);
+  return (...values) => {
     const error = checkOverload(callee, values);
-    return error && hasConstantRegex ? NO_SUCH_OVERLOAD : error;
+    if (!error) return invoke(fn, ...values);
+    return hasConstantRegex ? NO_SUCH_OVERLOAD : error;
   };
-  const call = (...values: CelValue[]): CelResult =>
-    (skipsOverloadCheck ? undefined : overloadError(values)) ?? invoke(fn, ...values);
-  if (args.length === 0) return (frame) => chargeCall(frame, cost, null, null, call());
-  if (args.length === 1)
-    return (frame) => {
-      const left = a(frame);
-      return chargeCall(frame, cost, left, null, isFailed(left) ? left : call(left));
-    };
-  if (args.length === 2 && !hasConstantRegex && callee.overloads.length === 1)
-    return (frame) => {
-      const left = a(frame);
-      const right = b(frame);
-      return chargeCall(frame, cost, left, right, isFailed(left) ? left : isFailed(right) ? right : call(left, right));
-    };
+}
+
+/**
+ * Treats errors and other non-boolean values as true, so that a comprehension continues and a later element can decide
+ * the result.
+ */
+function notStrictlyFalseStep(a: CelStep): CelStep {
+  return (frame) => {
+    const value = a(frame);
+    frame.cost++;
+    return typeof value === "boolean" ? value : true;
+  };
+}
+
+function oneArgumentStep(call: BoundCelFunction, a: CelStep, cost: Cost): CelStep {
+  return (frame) => {
+    const left = a(frame);
+    return chargeCall(frame, cost, left, null, isFailed(left) ? left : call(left));
+  };
+}
+
+/** Evaluates both arguments, even if the first one fails. */
+function twoArgumentStep(call: BoundCelFunction, a: CelStep, b: CelStep, cost: Cost): CelStep {
+  return (frame) => {
+    const left = a(frame);
+    const right = b(frame);
+    if (isFailed(left)) return chargeCall(frame, cost, left, right, left);
+    return chargeCall(frame, cost, left, right, isFailed(right) ? right : call(left, right));
+  };
+}
+
+function variadicStep(call: BoundCelFunction, args: readonly CelStep[], cost: Cost): CelStep {
   return (frame) => {
     const values: CelValue[] = [];
     for (const arg of args) {
@@ -147,4 +161,26 @@ export function callStep(
     }
     return chargeCall(frame, cost, values[0], values[1], call(...values));
   };
+}
+
+/** Compiles a call to a closure. `hasConstantRegex` is true if upstream precompiles the call's regular expression. */
+export function callStep(
+  callee: Callee,
+  args: readonly CelStep[],
+  types: readonly CelType[],
+  hasConstantRegex: boolean,
+): CelStep {
+  const { name } = callee;
+  const cost = callCost(callee);
+  const [a, b] = args as [CelStep, CelStep];
+  if (name === "_==_" || name === "_!=_") return equalityStep(name === "_==_", a, b, cost);
+  if (Object.hasOwn(BINARY, name)) return binaryStep(name, a, b, cost);
+  if (name === "@not_strictly_false") return notStrictlyFalseStep(a);
+
+  const call = bindFunction(callee, types, hasConstantRegex);
+  if (!call) return () => new CelError(`no such overload: ${name}`);
+  if (args.length === 0) return (frame) => chargeCall(frame, cost, null, null, call());
+  if (args.length === 1) return oneArgumentStep(call, a, cost);
+  if (args.length === 2 && !hasConstantRegex && callee.overloads.length === 1) return twoArgumentStep(call, a, b, cost);
+  return variadicStep(call, args, cost);
 }

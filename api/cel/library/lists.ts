@@ -36,6 +36,8 @@ function add(a: CelValue, b: CelValue): CelValue {
   if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns + b.ns);
   if (a instanceof Uint && b instanceof Uint)
     return a.value + b.value < 2n ** 64n ? new Uint(a.value + b.value) : fail("unsigned integer overflow");
+
+  // Both values are ints. Use BigInt if a JavaScript number cannot hold their sum exactly.
   const sum = Number(a) + Number(b);
   const isExact = typeof a === "number" && typeof b === "number" && Number.isSafeInteger(sum);
   return isExact ? sum : intOf(BigInt(a as number) + BigInt(b as number));
@@ -64,6 +66,11 @@ const COMPARABLE = new Set([
   "bytes",
 ]);
 
+function compareSortKeys(a: CelValue, b: CelValue): number {
+  if (isGreater(a, b)) return 1;
+  return isGreater(b, a) ? -1 : 0;
+}
+
 function sortBy(list: CelList, keys: CelList): CelList {
   if (list.length !== keys.length)
     fail(
@@ -73,10 +80,9 @@ function sortBy(list: CelList, keys: CelList): CelList {
   const type = typeName(keys[0]);
   if (!COMPARABLE.has(type)) fail("list elements must be comparable");
   if (keys.some((key) => typeName(key) !== type)) fail("list elements must have the same type");
-  const order = keys
-    .map((_, i) => i)
-    .sort((a, b) => (isGreater(keys[a], keys[b]) ? 1 : isGreater(keys[b], keys[a]) ? -1 : 0));
-  return order.map((i) => list[i]);
+
+  const sortedIndexes = keys.map((_, i) => i).sort((a, b) => compareSortKeys(keys[a], keys[b]));
+  return sortedIndexes.map((i) => list[i]);
 }
 
 /**
@@ -94,14 +100,17 @@ export class ValueSet {
   private readonly keys = new Set<unknown>();
   /** The values that have no Set key, which are searched linearly. */
   private readonly others: CelValue[] = [];
+
   constructor(list: CelList = []) {
     for (const value of list) this.add(value);
   }
+
   add(value: CelValue): void {
     const key = keyOf(value);
     if (key === undefined || typeof key === "bigint") this.others.push(value);
     else this.keys.add(key);
   }
+
   has(value: CelValue): boolean {
     const key = keyOf(value);
     return (key !== undefined && this.keys.has(key)) || this.others.some((other) => equals(value, other));
@@ -130,12 +139,16 @@ function slice(list: CelList, start: number, end: number): CelList {
   return list.length < end ? reject(`list is length ${list.length}`) : list.slice(start, end);
 }
 
+const MAX_ARRAY_LENGTH = 2 ** 32 - 1;
+
 /**
  * Returns the integers from 0 to `count` - 1. A count above a million exceeds every cost limit, so evaluation aborts
  * before the list is read. In that case, only an unfilled array of that length is created.
  */
 const range = (count: number): CelList =>
-  count > 1_000_000 ? new Array(Math.min(count, 2 ** 32 - 1)) : Array.from({ length: Math.max(0, count) }, (_, i) => i);
+  count > 1_000_000
+    ? new Array(Math.min(count, MAX_ARRAY_LENGTH))
+    : Array.from({ length: Math.max(0, count) }, (_, i) => i);
 
 export const LISTS: CelLibrary = {
   "@sortByAssociatedKeys": sortBy,

@@ -17,6 +17,7 @@ import {
 import { type CelLibrary, type CelValue, Double, fail, intOf, SpecialValue } from "../evaluate/values.js";
 
 const INT64_LIMIT = 2n ** 63n;
+const fitsInt64 = (value: bigint): boolean => value < INT64_LIMIT && value >= -INT64_LIMIT;
 
 export class QuantityValue extends SpecialValue {
   readonly type = "kubernetes.Quantity";
@@ -48,7 +49,13 @@ function parse(text: string): QuantityValue {
 function asInt64({ quantity }: QuantityValue): bigint | undefined {
   if (quantity.big || quantity.scale < 0) return undefined;
   const value = inUnits(quantity, 0);
-  return value < INT64_LIMIT && value >= -INT64_LIMIT ? value : undefined;
+  return fitsInt64(value) ? value : undefined;
+}
+
+/** If one operand is zero, returns the other one with its scale and format unchanged. */
+function addUnlessZero(a: Quantity, b: Quantity): Quantity {
+  if (isZeroQuantity(b)) return a;
+  return isZeroQuantity(a) ? b : addQuantity(a, b);
 }
 
 /**
@@ -56,11 +63,12 @@ function asInt64({ quantity }: QuantityValue): bigint | undefined {
  * int64.
  */
 function sum(a: Quantity, b: Quantity): QuantityValue {
-  const total = isZeroQuantity(b) ? a : isZeroQuantity(a) ? b : addQuantity(a, b);
-  const isBig = a.big || b.big || total.unscaled >= INT64_LIMIT || total.unscaled < -INT64_LIMIT;
-  return new QuantityValue(isBig ? { ...total, big: true } : total, true);
+  const total = addUnlessZero(a, b);
+  const isBig = a.big || b.big || !fitsInt64(total.unscaled);
+  return new QuantityValue(isBig ? { ...total, big: true } : total, /* isSum */ true);
 }
 
+/** Negates a quantity, and keeps its `big` flag, which marks arbitrary precision. */
 const negative = (quantity: Quantity): Quantity =>
   quantity.big ? { ...negateQuantity(quantity), big: true } : negateQuantity(quantity);
 

@@ -6,7 +6,7 @@
 import { goText } from "../evaluate/text.js";
 import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is what it is about
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the ASCII range includes control characters
 const isAscii = (text: string): boolean => /^[\x00-\x7f]*$/.test(text);
 
 /** Splits a string into code points. An ASCII string is returned unchanged, because it can be indexed directly. */
@@ -52,15 +52,23 @@ export function textLastIndexOf(text: string, needle: string, offset?: number): 
   return offset >= chars.length ? -1 : codePointIndex(text, text.lastIndexOf(needle, utf16Index(chars, offset)));
 }
 
+/** Inserts `insertion` before each code point and at the end, at most `limit` times unless `limit` is negative. */
+function insertAroundCodePoints(text: string, insertion: string, limit: number): string {
+  const parts = ["", ...toCodePoints(text), ""];
+  if (limit < 0) return parts.join(insertion);
+  return parts.reduce((all, char, i) => all + (i > 0 && i <= limit ? insertion : "") + char, "");
+}
+
 /**
  * Replaces the first `limit` occurrences, or all if `limit` is negative. An empty `old` matches around every code
  * point. Source: strings.Replace.
  */
 function replace(text: string, old: string, replacement: string, limit = -1): string {
-  if (limit < 0)
-    return old === "" ? ["", ...toCodePoints(text), ""].join(replacement) : text.replaceAll(old, () => replacement);
-  const parts = old === "" ? ["", ...toCodePoints(text), ""] : text.split(old, Math.min(limit, text.length) + 1);
-  if (old === "") return parts.reduce((all, char, i) => all + (i > 0 && i <= limit ? replacement : "") + char, "");
+  if (old === "") return insertAroundCodePoints(text, replacement, limit);
+  // A callback keeps JavaScript from expanding `$` patterns in the replacement.
+  if (limit < 0) return text.replaceAll(old, () => replacement);
+
+  const parts = text.split(old, Math.min(limit, text.length) + 1);
   if (parts.length <= limit) return parts.join(replacement);
   // `split` dropped the text beyond its limit, so take the remainder from the original.
   const leadingParts = parts.slice(0, limit);

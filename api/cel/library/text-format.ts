@@ -52,6 +52,7 @@ function formatValue(value: CelValue): string {
   return isFormattable ? convertToString(value) : failClause("s", value);
 }
 
+/** Formats a map, with its entries sorted by the UTF-8 bytes of their formatted keys. */
 function formatMap(entries: readonly (readonly [CelValue, CelValue])[]): string {
   const pairs = entries.map(([key, value]) => {
     const isValidKeyType = typeof key === "string" || typeof key === "boolean" || toInteger(key) !== undefined;
@@ -71,7 +72,7 @@ function formatLiteral(value: CelValue): string {
   if (value instanceof CelDuration) return `duration(${quote(formatValue(value))})`;
   if (value instanceof Double)
     return Number.isFinite(value.value)
-      ? formatFixed(value.value, DEFAULT_PRECISION, false)
+      ? formatFixed(value.value, DEFAULT_PRECISION, /* grouped */ false)
       : quote(convertToString(value));
   const isFormattable =
     typeof value !== "object" ||
@@ -113,7 +114,7 @@ const FORMATTERS: Readonly<Record<string, FormatClause>> = {
   d: integerFormatter("d", 10),
   // For `%e`, upstream treats the precision as a minimum width, so the result is padded to that length.
   e: (value, precision = DEFAULT_PRECISION) => formatScientific(toDouble("e", value)).padStart(precision),
-  f: (value, precision = DEFAULT_PRECISION) => formatFixed(toDouble("f", value), precision, true),
+  f: (value, precision = DEFAULT_PRECISION) => formatFixed(toDouble("f", value), precision, /* grouped */ true),
   o: integerFormatter("o", 8),
   s: formatValue,
   x: formatHex,
@@ -126,31 +127,39 @@ const FORMATTERS: Readonly<Record<string, FormatClause>> = {
  */
 const CLAUSE_PATTERN = /%(?:%|(\.\d*)?([\s\S]?))/g;
 
+const failParsing = (reason: string): never => fail(`could not parse formatting clause: ${reason}`);
+
+/** Parses the digits after the dot of a clause. `letter` is empty if the template ends after them. */
+function parsePrecision(digits: string, letter: string): number {
+  if (letter === "") failParsing("error while parsing precision: could not find end of precision specifier");
+  const failConversion = (atoiError: string): never =>
+    failParsing(
+      `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${atoiError}`,
+    );
+  if (digits === "") failConversion("invalid syntax");
+  if (Number(digits) >= 2 ** 63) failConversion("value out of range");
+  return Number(digits);
+}
+
+/** `rest` is the template from the clause's letter onward. */
+function failUnknownClause(rest: string): never {
+  // The error quotes only the first UTF-8 byte of the letter, because upstream reads the template byte by byte.
+  return failParsing(`unrecognized formatting clause "${Buffer.from(rest).toString("latin1")[0]}"`);
+}
+
 function format(template: string, args: CelList): string {
   let argIndex = 0;
   return template.replace(
     CLAUSE_PATTERN,
-    (match: string, precision: string | undefined, letter: string | undefined, offset: number) => {
+    (match: string, precisionText: string | undefined, letter: string | undefined, offset: number) => {
       if (letter === undefined) return "%";
       if (argIndex >= args.length) fail(`index ${argIndex} out of range`);
       if (match === "%") fail("unexpected end of string");
-      const failParsing = (reason: string): never => fail(`could not parse formatting clause: ${reason}`);
-      const digits = precision?.slice(1);
-      if (letter === "" && digits !== undefined)
-        failParsing("error while parsing precision: could not find end of precision specifier");
-      const atoiError =
-        digits === "" ? "invalid syntax" : Number(digits ?? 0) >= 2 ** 63 ? "value out of range" : undefined;
-      if (digits !== undefined && atoiError)
-        failParsing(
-          `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${atoiError}`,
-        );
-      const formatter = Object.hasOwn(FORMATTERS, letter) ? FORMATTERS[letter] : undefined;
-      // The error quotes only the first UTF-8 byte of the letter, because upstream reads the template byte by byte.
-      if (!formatter)
-        return failParsing(
-          `unrecognized formatting clause "${Buffer.from(template.slice(offset + match.length - 1)).toString("latin1")[0]}"`,
-        );
-      return formatter(args[argIndex++], digits === undefined ? undefined : Number(digits));
+
+      const precision = precisionText === undefined ? undefined : parsePrecision(precisionText.slice(1), letter);
+      const letterOffset = offset + match.length - 1;
+      if (!Object.hasOwn(FORMATTERS, letter)) failUnknownClause(template.slice(letterOffset));
+      return FORMATTERS[letter](args[argIndex++], precision);
     },
   );
 }

@@ -2,8 +2,8 @@ import type { NamedObject } from "../../../client/component/journal.js";
 import { isNotFound } from "../../../client/index.js";
 import type { CallContext } from "../context.js";
 import { explainObject, formatExplanation } from "../reasons.js";
-import { resolveKind } from "../targets.js";
-import type { Reason } from "../why.js";
+import { type ObjectTarget, resolveKind } from "../targets.js";
+import type { Explanation, Reason } from "../why.js";
 
 /**
  * The kinds to check. Owners come before their dependents, so that a problem is reported only once, for the topmost
@@ -29,6 +29,12 @@ function* dependencyKeys(reasons: readonly Reason[]): Iterable<string> {
   }
 }
 
+const explainIfExists = (context: CallContext, target: ObjectTarget): Promise<Explanation | undefined> =>
+  explainObject(context, target).catch((error) => {
+    if (!isNotFound(error)) throw error;
+    return undefined;
+  });
+
 /** Explains each blocked workload, pod and claim, unless another entry of the report already covers it. */
 export async function describeUnreadyObjects(context: CallContext): Promise<string[]> {
   /** The keys of the objects that earlier report entries mention. */
@@ -39,11 +45,11 @@ export async function describeUnreadyObjects(context: CallContext): Promise<stri
   for (const kind of KINDS.map((resource) => resolveKind(context.kinds, resource))) {
     for (const { metadata } of context.informers.informer(kind).list()) {
       const { namespace = "", name = "", uid, ownerReferences = [] } = metadata;
-      if (ownerReferences.some((owner) => owner.controller && covered.has(owner.uid))) covered.add(uid);
+      const isOwnerCovered = ownerReferences.some((owner) => owner.controller && covered.has(owner.uid));
+      if (isOwnerCovered) covered.add(uid);
       if (covered.has(uid) || mentioned.has(keyOf({ kind: kind.kind, namespace, name }))) continue;
-      const explanation = await explainObject(context, { kind, namespace, name }).catch((error) => {
-        if (!isNotFound(error)) throw error;
-      });
+
+      const explanation = await explainIfExists(context, { kind, namespace, name });
       if (!explanation?.reasons.length) continue;
       covered.add(uid);
       for (const key of dependencyKeys(explanation.reasons)) mentioned.add(key);

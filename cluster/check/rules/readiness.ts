@@ -12,6 +12,7 @@ import { explain } from "../../../controllers/why/explain.js";
 import { type DecisionChain, flattenChain, sentence } from "../../../controllers/why/sentence.js";
 import { createWaitCheck, type WaitVerdict } from "../../calls/conditions.js";
 import type { CheckContext, Rule } from "../context.js";
+import type { RawFinding } from "../finding.js";
 import { childrenOf, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
 import { findPodCause } from "./pod-causes.js";
 
@@ -45,7 +46,8 @@ const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =
  */
 export function readinessOf(context: CheckContext, subject: Subject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
-    return claimBlockers(context, subject).length === 0 || { because: "it is not bound" };
+    return claimBlockers(context, subject).length === 0 ? true : { because: "it is not bound" };
+
   const workload = workloadToCheck(context, subject);
   const resource = workload && WORKLOADS.get(workload.ref.kind);
   const kind = resource && context.kinds.findKind(resource.group, resource.version, workload.ref.kind);
@@ -97,24 +99,40 @@ function schedulingField(chain: DecisionChain | undefined, pod: Pod | undefined)
 
 const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod) && pod.status?.phase !== "Succeeded";
 
+/** Finds the unready pod that the chain leads to, or else the workload's first unready pod. */
+function findBlockingPod(context: CheckContext, workload: Subject, chain: DecisionChain | undefined): Pod | undefined {
+  const unreadyPods = podsOf(context.informers, workload).filter(isUnready);
+  const blockingPodName = chain && flattenChain(chain).findLast(({ about }) => about.kind === "Pod")?.about.name;
+  return unreadyPods.find(({ metadata }) => metadata.name === blockingPodName) ?? unreadyPods.at(0);
+}
+
+/**
+ * Converts a field of the pod spec to a field of the workload. If `podField` is unknown or only says "volumes", the
+ * field that declares a blocked claim is preferred, because it is more precise.
+ */
+function workloadField(
+  subject: Subject,
+  chain: DecisionChain | undefined,
+  podField: string | undefined,
+): RawFinding["field"] {
+  const mayBeClaimProblem = !podField || podField === "volumes";
+  const blockedClaimField = mayBeClaimProblem ? claimField(subject, chain) : undefined;
+  return blockedClaimField ?? podSpecField(subject.ref, podField);
+}
+
 export const checkReadiness: Rule = (context, subject, translate) => {
   const verdict = readinessOf(context, subject);
   const workload = workloadToCheck(context, subject);
   if (verdict === true || !workload) return [];
+
   const { ref } = subject;
   // Use the longest chain, because it gets closest to the root cause.
   const chain = findWaitChains(context, workload)
     .sort((a, b) => flattenChain(b).length - flattenChain(a).length)
     .at(0);
-  const unreadyPods = podsOf(context.informers, workload).filter(isUnready);
-  const blockingPodName = chain && flattenChain(chain).findLast(({ about }) => about.kind === "Pod")?.about.name;
-  const pod = unreadyPods.find(({ metadata }) => metadata.name === blockingPodName) ?? unreadyPods.at(0);
+  const pod = findBlockingPod(context, workload, chain);
   const podCause = pod && findPodCause(context, pod);
-  // Blame the field of the pod cause, or else the one that prevents scheduling. If that is unknown or only says
-  // "volumes", the field that declares a blocked claim is more precise.
   const podField = podCause?.field ?? schedulingField(chain, pod);
-  const mayBeClaimProblem = !podField || podField === "volumes";
-  const blockedClaimField = mayBeClaimProblem ? claimField(subject, chain) : undefined;
 
   // The pod cause takes precedence over these defaults.
   const defaultCode = verdict.never && ref.kind !== "Deployment" ? "Failed" : "NotReady";
@@ -126,7 +144,7 @@ export const checkReadiness: Rule = (context, subject, translate) => {
       severity: "error",
       code: podCause?.code ?? defaultCode,
       object: ref,
-      field: blockedClaimField ?? podSpecField(ref, podField),
+      field: workloadField(subject, chain, podField),
       message: podCause?.message ?? defaultMessage(),
       fix: podCause?.fix ?? fixFromChain(chain),
       repeatsReasons: !podCause?.message && !isCronJobWithFailedJob,
@@ -135,10 +153,11 @@ export const checkReadiness: Rule = (context, subject, translate) => {
   ];
 };
 
-export const checkClaim: Rule = (context, subject, translate) =>
-  claimBlockers(context, subject)
-    .slice(-1)
-    .map((chain) => ({
+export const checkClaim: Rule = (context, subject, translate) => {
+  const chain = claimBlockers(context, subject).at(-1);
+  if (!chain) return [];
+  return [
+    {
       severity: "error",
       code: "UnboundClaim",
       object: subject.ref,
@@ -146,4 +165,6 @@ export const checkClaim: Rule = (context, subject, translate) =>
       message: verbatim(sentence(chain, context.now(), translate)),
       fix: fixFromChain(chain),
       repeatsReasons: true,
-    }));
+    },
+  ];
+};

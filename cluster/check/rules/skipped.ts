@@ -1,12 +1,13 @@
 /** Reports the commands that were skipped instead of simulated. */
 
 import { isKind } from "../../../api/kinds/conventions.js";
+import type { Pod } from "../../../client/api.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { incompleteDataOf } from "../../../kubelet/logs/skipped.js";
 import type { CheckContext, Rule } from "../context.js";
 import { NOT_RUN, type RawFinding } from "../finding.js";
 import { isMainProcess, type SkippedContainer } from "../skip-history.js";
-import { containerField, isHelmTest, podSpecField, podsOf, WORKLOADS } from "../workloads.js";
+import { containerField, isHelmTest, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
 
 function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
   if (skip.source === "opaque") return say`container ${container} of pod ${pod} was not really run: it is opaque`;
@@ -15,8 +16,9 @@ function describeSkip({ pod, container, skip }: SkippedContainer): Phrase {
 }
 
 function skipField({ workload, field, skip: { source } }: SkippedContainer): string {
+  if (source === "opaque") return podSpecField(workload, field);
   const isHook = source === "postStart" || source === "preStop";
-  return podSpecField(workload, source === "opaque" ? field : `${field}.${isHook ? "lifecycle." : ""}${source}`);
+  return podSpecField(workload, isHook ? `${field}.lifecycle.${source}` : `${field}.${source}`);
 }
 
 const FIX = say`run the real program with mockube run, or test it on a real cluster`;
@@ -51,14 +53,17 @@ const toTestWarning = (skipped: SkippedContainer): RawFinding => ({
   message: say`this Helm test passed without really running`,
 });
 
+const allContainerNames = (spec: Pod["spec"]): string[] =>
+  [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])].map(({ name }) => name);
+
 /**
- * Reports a workload's skipped commands. The pods of a workload are alike, so each command is reported for only one of
+ * Lists a workload's skipped commands. The pods of a workload are alike, so each command is listed for only one of
  * them.
  */
-export const checkSkipped: Rule = (context, subject) => {
+function findSkippedCommands(context: CheckContext, subject: Subject): SkippedContainer[] {
   const skipsByCommand = new Map<string, SkippedContainer>();
-  for (const { metadata, spec } of podsOf(context.informers, subject))
-    for (const { name } of [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])])
+  for (const { metadata, spec } of podsOf(context.informers, subject)) {
+    for (const name of allContainerNames(spec)) {
       for (const skip of context.skipped(metadata.uid ?? "", name)) {
         const key = `${name} ${skip.missing ?? skip.source}`;
         if (skipsByCommand.has(key)) continue;
@@ -70,13 +75,22 @@ export const checkSkipped: Rule = (context, subject) => {
           skip,
         });
       }
-  const skipped = [...skipsByCommand.values()];
-  const { object } = subject;
-  const hasSucceeded = isKind(object, "Job", subject.ref.kind)
-    ? object.status?.completionTime
+    }
+  }
+  return [...skipsByCommand.values()];
+}
+
+function isPassedHelmTest({ ref, object }: Subject): boolean {
+  if (!isHelmTest(object)) return false;
+  return isKind(object, "Job", ref.kind)
+    ? Boolean(object.status?.completionTime)
     : object.status?.phase === "Succeeded";
-  const isPassedHelmTest = isHelmTest(object) && hasSucceeded;
-  const skippedTest = isPassedHelmTest ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
+}
+
+/** Reports a workload's skipped commands, and warns if a Helm test passed although its main process was skipped. */
+export const checkSkipped: Rule = (context, subject) => {
+  const skipped = findSkippedCommands(context, subject);
+  const skippedTest = isPassedHelmTest(subject) ? skipped.find(({ skip }) => isMainProcess(skip)) : undefined;
   return [...(skippedTest ? [toTestWarning(skippedTest)] : []), ...skipped.map(toFinding)];
 };
 

@@ -22,6 +22,7 @@ interface UpstreamOptions {
   readonly maxIdle: number;
 }
 
+/** Counts the queries that reused an idle connection (hits), and those that had to open one (misses). */
 export interface UpstreamCounters {
   hit(protocol: UpstreamProtocol): void;
   miss(protocol: UpstreamProtocol): void;
@@ -30,6 +31,7 @@ export interface UpstreamCounters {
 interface IdleConnection {
   readonly channel: Channel;
   readonly openedAt: number;
+  /** Closes the connection when it has been idle for too long. */
   readonly timer: NodeJS.Timeout;
 }
 
@@ -103,6 +105,7 @@ export function createUpstream(
     channel.onEnd = evict;
     pooled.push(connection);
   };
+
   /** Takes a connection from the idle pool, closing those that it finds to be older than `maxAge`. */
   const acquire = (protocol: UpstreamProtocol): IdleConnection | undefined => {
     for (;;) {
@@ -115,6 +118,9 @@ export function createUpstream(
     }
   };
 
+  const openChannel = (protocol: UpstreamProtocol): Promise<Channel> =>
+    protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_TIMEOUT_MS);
+
   return {
     address,
     async query(message, protocol) {
@@ -122,8 +128,8 @@ export function createUpstream(
         const pooled = acquire(protocol);
         if (pooled) counters.hit(protocol);
         else counters.miss(protocol);
-        const channel =
-          pooled?.channel ?? (await (protocol === "udp" ? openUdp(endpoint) : openTcp(endpoint, DIAL_TIMEOUT_MS)));
+
+        const channel = pooled?.channel ?? (await openChannel(protocol));
         try {
           const reply = await sendAndReceive(channel, message, `read ${protocol} ${address}`, options);
           release(protocol, channel, pooled?.openedAt ?? performance.now());
@@ -131,7 +137,8 @@ export function createUpstream(
         } catch (error) {
           // The server may close an idle connection at any time. If that happened to a pooled connection, retry with
           // another one instead of failing.
-          if (!(pooled && error instanceof ConnectionClosedError)) throw error;
+          const canRetry = pooled !== undefined && error instanceof ConnectionClosedError;
+          if (!canRetry) throw error;
         }
       }
     },

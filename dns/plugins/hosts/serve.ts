@@ -40,6 +40,7 @@ export interface HostsFile {
 export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
   const { zones, ttl, fallthrough } = options;
   const inline = parseHosts(options.inline, zones, options.reverse);
+  /** The entries of the file, followed by the inline entries. */
   let tables: readonly Table[] = [EMPTY, inline];
   let stopPolling: (() => void) | undefined;
 
@@ -49,6 +50,7 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
     tables = [parseHosts(text, zones, options.reverse), inline];
     file.notifyChanged();
   };
+
   const addressRecords = (name: string, family: 4 | 6): RecordData[] =>
     tables
       .flatMap((table) => findAddresses(table, name, family))
@@ -70,28 +72,35 @@ export function hosts(options: HostsOptions, file: HostsFile): DnsPlugin {
     by: "hosts",
   });
 
+  /** Answers a PTR query, even outside the configured zones. Returns undefined if the address is unknown. */
+  function answerReverseQuery(request: DnsRequest): DnsAnswer | undefined {
+    const found = ptrRecords(request.name);
+    return found.length > 0 ? buildAnswer(request, RCODE.NOERROR, found) : undefined;
+  }
+
+  /** Answers a query of any type but PTR. Returns undefined if the query goes to the next plugin. */
+  function answerForwardQuery(request: DnsRequest): DnsAnswer | undefined {
+    const { name } = request;
+    const { type } = request.question;
+    if (!zones.some((zone) => isInZone(name, zone))) return undefined;
+    const isAddressQuery = type === TYPE.A || type === TYPE.AAAA;
+    if (!isAddressQuery && options.fallthroughUnsupported && fallsThrough(name)) return undefined;
+
+    const ipv4 = addressRecords(name, 4);
+    const ipv6 = addressRecords(name, 6);
+    const requestedAddresses = type === TYPE.A ? ipv4 : ipv6;
+    // A known name gets NOERROR, even if it has no record of the requested type.
+    if (ipv4.length + ipv6.length > 0)
+      return buildAnswer(request, RCODE.NOERROR, isAddressQuery ? requestedAddresses : []);
+    // Answer SERVFAIL, because NXDOMAIN needs a SOA record and a hosts file has none.
+    return fallsThrough(name) ? undefined : buildAnswer(request, RCODE.SERVFAIL);
+  }
+
   return {
     name: "hosts",
     serve(request, next) {
-      const { name } = request;
-      const { type } = request.question;
-      if (type === TYPE.PTR) {
-        // PTR queries are answered even outside the configured zones. Queries for unknown addresses go to the next
-        // plugin.
-        const found = ptrRecords(name);
-        return found.length > 0 ? buildAnswer(request, RCODE.NOERROR, found) : next(request);
-      }
-      if (!zones.some((zone) => isInZone(name, zone))) return next(request);
-      const ipv4 = addressRecords(name, 4);
-      const ipv6 = addressRecords(name, 6);
-      const isAddressQuery = type === TYPE.A || type === TYPE.AAAA;
-      if (!isAddressQuery && options.fallthroughUnsupported && fallsThrough(name)) return next(request);
-      const requestedAddresses = type === TYPE.A ? ipv4 : ipv6;
-      // A known name gets NOERROR, even if it has no record of the requested type.
-      if (ipv4.length + ipv6.length > 0)
-        return buildAnswer(request, RCODE.NOERROR, isAddressQuery ? requestedAddresses : []);
-      // Answer SERVFAIL, because NXDOMAIN needs a SOA record and a hosts file has none.
-      return fallsThrough(name) ? next(request) : buildAnswer(request, RCODE.SERVFAIL);
+      const answer = request.question.type === TYPE.PTR ? answerReverseQuery(request) : answerForwardQuery(request);
+      return answer ?? next(request);
     },
     async start() {
       await reload();

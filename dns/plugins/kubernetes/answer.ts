@@ -45,6 +45,8 @@ const DNS_VERSION = "1.1.0";
 const DNS_VERSION_TTL = 28800;
 /** How many CNAME records are followed. */
 const MAX_CNAME_CHAIN = 10;
+/** The port number of a target without ports. */
+const NO_PORT = -1;
 
 /** The target of a name: either an IP address, with a host and port for SRV records, or a CNAME target. */
 type NameTarget =
@@ -54,14 +56,14 @@ type NameTarget =
 /** The result for NXDOMAIN, which means that neither the name nor any name below it exists. */
 type NoSuchName = undefined;
 
-/**
- * A query name split at its zone. `base` holds the lower-case labels before the zone, and `zone` keeps the client's
- * casing. `reverse` holds all labels of a name under in-addr.arpa or ip6.arpa.
- */
+/** A query name split at its zone. */
 interface ZoneQuery {
   readonly name: string;
+  /** The labels before the zone, in lower case. */
   readonly base: readonly string[];
+  /** The zone, in the client's casing. */
   readonly zone: string;
+  /** All labels of a name under in-addr.arpa or ip6.arpa. Undefined for other names. */
   readonly reverse: readonly string[] | undefined;
 }
 
@@ -92,58 +94,89 @@ function matchZone(labels: readonly string[], options: AnswerOptions): ZoneQuery
     if (tail.length > zoneLabelCount && endsWith(lowerLabels, tail)) zoneLabelCount = tail.length;
   }
   if (zoneLabelCount < 0) return undefined;
+
+  const isReverseName = lowerLabels.length > 2 && /^(?:in-addr|ip6)\.arpa$/.test(lowerLabels.slice(-2).join("."));
   const zoneStart = labels.length - zoneLabelCount;
   return {
     name: joinLabels(labels),
     base: lowerLabels.slice(0, zoneStart),
     zone: joinLabels(labels.slice(zoneStart)),
-    reverse:
-      lowerLabels.length > 2 && /^(?:in-addr|ip6)\.arpa$/.test(lowerLabels.slice(-2).join("."))
-        ? lowerLabels
-        : undefined,
+    reverse: isReverseName ? lowerLabels : undefined,
   };
 }
 
 /** The zone into which PTR records point. */
 const primaryZone = (options: AnswerOptions): string => options.zones.find((zone) => !isReverse(zone)) ?? "";
 
-const matchesPort = (port: ZonePort, name: string, protocol: string): boolean =>
-  (name === "" || name === port.name) && (protocol === "" || protocol === port.protocol);
+/** The parts of a name under `svc`. `host`, `port` and `protocol` are empty if the name does not restrict them. */
+interface ServiceNameParts {
+  readonly service: string;
+  readonly namespace: string;
+  /** Whether any labels precede the Service's name. */
+  readonly hasLeadingLabels: boolean;
+  /** The host name of one endpoint. */
+  readonly host: string;
+  readonly port: string;
+  readonly protocol: string;
+}
 
 const withoutUnderscore = (label: string): string => (label.startsWith("_") ? label.slice(1) : label);
 
-function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
-  const { base } = query;
+function parseServiceName({ base }: ZoneQuery): ServiceNameParts {
   // The labels end with `<service>.<namespace>.svc`.
   const [service, namespace] = base.slice(-3, -1);
   const leadingLabels = base.slice(0, -3);
   // One label before the Service names an endpoint. Two labels name a port and a protocol, with optional underscores.
   const host = leadingLabels.length === 1 ? leadingLabels[0] : "";
   const [port, protocol] = leadingLabels.length === 2 ? leadingLabels.map(withoutUnderscore) : ["", ""];
-  const found = zone.service(namespace, service);
+  return { service, namespace, hasLeadingLabels: leadingLabels.length > 0, host, port, protocol };
+}
+
+const matchesPort = (candidate: ZonePort, { port, protocol }: ServiceNameParts): boolean =>
+  (port === "" || port === candidate.name) && (protocol === "" || protocol === candidate.protocol);
+
+function endpointTargets(parts: ServiceNameParts, zone: ZoneView, serviceDomain: string): NameTarget[] {
+  const targets: NameTarget[] = [];
+  for (const endpoint of zone.endpoints(parts.namespace, parts.service, parts.host)) {
+    for (const endpointPort of endpoint.ports) {
+      if (!matchesPort(endpointPort, parts)) continue;
+      targets.push(
+        endpoint.address
+          ? { address: endpoint.address, host: `${endpoint.host}.${serviceDomain}`, port: endpointPort.port }
+          : { alias: endpoint.alias },
+      );
+    }
+  }
+  return targets;
+}
+
+function clusterIpTargets(
+  parts: ServiceNameParts,
+  ports: readonly ZonePort[],
+  addresses: readonly DnsAddress[],
+  serviceDomain: string,
+): NameTarget[] {
+  const targets: NameTarget[] = [];
+  for (const servicePort of ports) {
+    if (!matchesPort(servicePort, parts)) continue;
+    for (const address of addresses) targets.push({ address, host: serviceDomain, port: servicePort.port });
+  }
+  return targets;
+}
+
+function findServiceTargets(query: ZoneQuery, zone: ZoneView): readonly NameTarget[] | NoSuchName {
+  const parts = parseServiceName(query);
+  const found = zone.service(parts.namespace, parts.service);
   if (!found) return undefined;
-  const serviceDomain = `${found.name}.${found.namespace}.svc.${query.zone}`;
   // An ExternalName Service has no endpoint or port names, and an IP address cannot be a CNAME target.
   if (found.kind === "ExternalName")
-    return leadingLabels.length > 0 || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
-  const targets: NameTarget[] = [];
-  if (found.kind === "Headless" || host !== "") {
-    for (const endpoint of zone.endpoints(namespace, service, host)) {
-      for (const endpointPort of endpoint.ports) {
-        if (matchesPort(endpointPort, port, protocol))
-          targets.push(
-            endpoint.address
-              ? { address: endpoint.address, host: `${endpoint.host}.${serviceDomain}`, port: endpointPort.port }
-              : { alias: endpoint.alias },
-          );
-      }
-    }
-    return targets.length ? targets : undefined;
-  }
-  for (const endpointPort of found.ports) {
-    if (matchesPort(endpointPort, port, protocol))
-      for (const address of found.addresses) targets.push({ address, host: serviceDomain, port: endpointPort.port });
-  }
+    return parts.hasLeadingLabels || parseAddress(found.externalName) ? undefined : [{ alias: found.externalName }];
+
+  const serviceDomain = `${found.name}.${found.namespace}.svc.${query.zone}`;
+  const targets =
+    found.kind === "Headless" || parts.host !== ""
+      ? endpointTargets(parts, zone, serviceDomain)
+      : clusterIpTargets(parts, found.ports, found.addresses, serviceDomain);
   return targets.length ? targets : undefined;
 }
 
@@ -194,6 +227,25 @@ const lookupIncludingNameServer = (
   options: AnswerOptions,
 ): readonly NameTarget[] | NoSuchName => (isNameServer(query) ? [] : lookup(query, zone, options));
 
+/** Builds the CNAME record for an alias, followed by the alias's own records if it is in the same zone. */
+function followAlias(
+  query: ZoneQuery,
+  alias: string,
+  options: AnswerOptions,
+  resolve: (aliasQuery: ZoneQuery) => readonly ResourceRecord[] | NoSuchName,
+): ResourceRecord[] {
+  const labels = alias.split(".");
+  // Skip a CNAME that points to the name itself or below it, because resolving it would loop.
+  if (endsWith(lower(labels), lower(query.name.split(".")))) return [];
+
+  const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
+  const aliasQuery = matchZone(labels, options);
+  // A target outside the zone is not resolved here.
+  if (!aliasQuery || aliasQuery.zone.toLowerCase() !== query.zone.toLowerCase()) return [record];
+  const aliasRecords = resolve(aliasQuery);
+  return aliasRecords?.length ? [record, ...aliasRecords] : [];
+}
+
 /**
  * Builds a name's A or AAAA records, following CNAMEs within the zone. A CNAME is omitted if its target is in the zone
  * but has no records. Source: CoreDNS plugin/backend_lookup.go A, AAAA.
@@ -220,24 +272,13 @@ function addressRecords(
       });
       continue;
     }
+
     const alias = target.alias.replace(/\.$/, "");
-    const labels = alias.split(".");
-    // Skip a CNAME that points to the name itself or below it, because resolving it would loop.
-    if (
-      endsWith(lower(labels), lower(query.name.split("."))) ||
-      followedAliases.length > MAX_CNAME_CHAIN ||
-      followedAliases.includes(alias)
-    )
-      continue;
-    const record: ResourceRecord = { name: query.name, ttl: options.ttl, data: { type: TYPE.CNAME, target: alias } };
-    const aliasQuery = matchZone(labels, options);
-    if (!aliasQuery || aliasQuery.zone.toLowerCase() !== query.zone.toLowerCase()) {
-      // targets outside the zone are not resolved here
-      records.push(record);
-      continue;
-    }
-    const aliasRecords = addressRecords(aliasQuery, family, zone, options, [...followedAliases, alias]);
-    if (aliasRecords?.length) records.push(record, ...aliasRecords);
+    if (followedAliases.length > MAX_CNAME_CHAIN || followedAliases.includes(alias)) continue;
+    const aliasRecords = followAlias(query, alias, options, (aliasQuery) =>
+      addressRecords(aliasQuery, family, zone, options, [...followedAliases, alias]),
+    );
+    records.push(...aliasRecords);
   }
   return records;
 }
@@ -261,8 +302,7 @@ function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
     return true;
   };
   for (const { address, host, port } of targets) {
-    // Port -1 stands for a target without ports.
-    if (port === -1) continue;
+    if (port === NO_PORT) continue;
     if (addIfNew(`${host} ${port}`))
       answers.push({
         name: query.name,

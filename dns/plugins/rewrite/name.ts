@@ -17,37 +17,40 @@ interface AnswerRewrites {
   readonly responseRules: readonly ResponseRule[];
 }
 
+/** Parses `name FROM TO` or `value FROM TO`. `match` is the name rule's match type, which errors mention. */
+function parseResponseRule(match: string, kind: string, [from, to]: readonly string[], line: number): ResponseRule {
+  if (kind !== "name" && kind !== "value")
+    throw new CorefileError(line, `invalid type ${JSON.stringify(kind)} for answer rule for ${match} rule`);
+  if (to === undefined) throw new CorefileError(line, `${kind} answer rule for ${match} rule: 2 arguments required`);
+  return { kind, replace: byPattern(parsePattern(from, to, line), normalized(to)) };
+}
+
 /**
  * Parses the options `answer auto`, `answer name FROM TO` and `answer value FROM TO`. Source: CoreDNS
  * plugin/rewrite/name.go parseAnswerRules.
  */
 function parseAnswerRules(match: string, args: readonly string[], line: number): AnswerRewrites {
   if (args.length < 2) throw new CorefileError(line, `invalid arguments for ${match} rule`);
+  if (args[0] !== "answer")
+    throw new CorefileError(line, `exceeded the number of arguments for a non-answer rule argument for ${match} rule`);
+
   const responseRules: ResponseRule[] = [];
   let auto = false;
-  let nameRuleCount = 0;
-  for (let i = 0; i < args.length; ) {
-    if (i === 0 && args[i] !== "answer")
-      throw new CorefileError(
-        line,
-        `exceeded the number of arguments for a non-answer rule argument for ${match} rule`,
-      );
-    if (args[i] === "answer") i++;
-    const kind = args[i++];
+  const remaining = [...args];
+  while (remaining.length > 0) {
+    // The word `answer` is optional after the first option.
+    if (remaining[0] === "answer") remaining.shift();
+    const kind = remaining.shift();
     if (kind === undefined) throw new CorefileError(line, `type missing for answer rule for ${match} rule`);
     if (kind === "auto") {
       auto = true;
-      continue;
+    } else {
+      const operands = remaining.splice(0, 2);
+      responseRules.push(parseResponseRule(match, kind, operands, line));
     }
-    if (kind !== "name" && kind !== "value")
-      throw new CorefileError(line, `invalid type ${JSON.stringify(kind)} for answer rule for ${match} rule`);
-    const [from, to] = args.slice(i, i + 2);
-    if (to === undefined) throw new CorefileError(line, `${kind} answer rule for ${match} rule: 2 arguments required`);
-    responseRules.push({ kind, replace: byPattern(parsePattern(from, to, line), normalized(to)) });
-    if (kind === "name") nameRuleCount++;
-    i += 2;
   }
-  if (auto && nameRuleCount > 0)
+
+  if (auto && responseRules.some(({ kind }) => kind === "name"))
     throw new CorefileError(line, "auto name answer rule cannot be combined with explicit name anwer rules");
   return { auto, responseRules };
 }
@@ -58,8 +61,8 @@ const nameAndValueRules = (replace: Replace): ResponseRule[] => [
 ];
 
 /**
- * Parses a name rule of the form `[MATCH] FROM TO [answer …]`. Throws CorefileError. Source: CoreDNS
- * plugin/rewrite/name.go newNameRule.
+ * Parses a name rule of the form `[MATCH] FROM TO [answer …]`. If `stop` is true, later rules are skipped once this
+ * rule matches. Throws CorefileError. Source: CoreDNS plugin/rewrite/name.go newNameRule.
  */
 export function parseNameRule(stop: boolean, args: readonly string[], line: number): RewriteRule {
   if (args.length < 2) throw new CorefileError(line, "too few arguments for a name rule");
@@ -72,6 +75,7 @@ export function parseNameRule(stop: boolean, args: readonly string[], line: numb
       `name rule supports only exact, prefix, suffix, substring, and regex name matching, received: ${match}`,
     );
   }
+
   const replace = createReplacer(match, from, to, line);
   // An exact match always restores the original name in the answer. With `answer auto`, a suffix match restores it with
   // the inverse rule, which does not depend on the query.

@@ -6,7 +6,9 @@ import { YamlToken } from "./token.js";
 
 export class BlockScalar {
   private readonly line: number;
+  /** The line break that ended the last line of content. */
   private readonly leadingBreak = new Breaks();
+  /** The line breaks of the empty lines after the last line of content. */
   private readonly trailingBreaks = new Breaks();
   /** The chomping indicator. `+` keeps all trailing line breaks, `-` removes them all, and "" keeps one. */
   private chomping = "";
@@ -43,26 +45,19 @@ export class BlockScalar {
   }
 
   read(): YamlToken {
-    const { cursor, leadingBreak, trailingBreaks } = this;
+    const { cursor, leadingBreak } = this;
     const { text } = cursor;
     let value = "";
     this.readBreaks();
     for (;;) {
       let code = text.charCodeAt(cursor.offset);
-      if (cursor.column !== this.indent || code === END) {
-        const finalBreak = leadingBreak.flush();
-        if (this.chomping !== "-") value += finalBreak;
-        if (this.chomping === "+") value += trailingBreaks.flush();
-        return new YamlToken("text", this.line, value);
-      }
+      if (cursor.column !== this.indent || code === END)
+        return new YamlToken("text", this.line, value + this.takeFinalBreaks());
+
       const isIndented = isBlank(code);
-      const lineBreak = leadingBreak.flush();
-      const blankLines = trailingBreaks.flush();
-      // A folded scalar joins lines with a space, unless either line has extra indentation.
-      if (!this.literal && !this.wasPreviousLineIndented && !isIndented && lineBreak === "\n")
-        value += blankLines || " ";
-      else value += lineBreak + blankLines;
+      value += this.takeLineSeparator(isIndented);
       this.wasPreviousLineIndented = isIndented;
+
       const from = cursor.offset;
       while (!isBreak(code) && code !== END) code = text.charCodeAt(++cursor.offset);
       value += text.slice(from, cursor.offset);
@@ -71,17 +66,36 @@ export class BlockScalar {
     }
   }
 
+  /** Converts the collected line breaks to the text that goes before the next line of content. */
+  private takeLineSeparator(isNextLineIndented: boolean): string {
+    const lineBreak = this.leadingBreak.flush();
+    const blankLines = this.trailingBreaks.flush();
+    // A folded scalar joins lines with a space, unless either line has extra indentation.
+    const isFolded = !this.literal && !this.wasPreviousLineIndented && !isNextLineIndented && lineBreak === "\n";
+    return isFolded ? blankLines || " " : lineBreak + blankLines;
+  }
+
+  /** Returns those line breaks at the end of the scalar that the chomping indicator keeps. */
+  private takeFinalBreaks(): string {
+    if (this.chomping === "-") return "";
+    const finalBreak = this.leadingBreak.flush();
+    return this.chomping === "+" ? finalBreak + this.trailingBreaks.flush() : finalBreak;
+  }
+
+  private isInIndentation(): boolean {
+    return this.indent === 0 || this.cursor.column < this.indent;
+  }
+
   /** Skips indentation and empty lines. The first line that is not empty determines the indentation. */
   private readBreaks(): void {
     const { cursor } = this;
     const { text } = cursor;
     let widest = 0;
     for (;;) {
-      while ((this.indent === 0 || cursor.column < this.indent) && text.charCodeAt(cursor.offset) === SPACE)
-        cursor.offset++;
+      while (this.isInIndentation() && text.charCodeAt(cursor.offset) === SPACE) cursor.offset++;
       widest = Math.max(widest, cursor.column);
       const code = text.charCodeAt(cursor.offset);
-      if (code === TAB && (this.indent === 0 || cursor.column < this.indent))
+      if (code === TAB && this.isInIndentation())
         cursor.fail("found a tab character where an indentation space is expected");
       if (!isBreak(code)) break;
       this.trailingBreaks.read(cursor);

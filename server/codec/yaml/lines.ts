@@ -1,9 +1,13 @@
 /** Handles the line breaks in multi-line scalars. */
-import { isBreak, SPACE, TAB } from "./chars.js";
+import { isBlank, isBreak, TAB } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
+
+const LINE_SEPARATOR = 0x2028;
+const PARAGRAPH_SEPARATOR = 0x2029;
 
 /** Collects a scalar's line breaks. Unicode separators are preserved, and other breaks become newlines. */
 export class Breaks {
+  /** The number of newlines that follow `text`. */
   private newlines = 0;
   private text = "";
 
@@ -12,17 +16,29 @@ export class Breaks {
     const { text } = cursor;
     const code = text.charCodeAt(cursor.offset);
     cursor.skipLineBreak();
-    if (code === 0x2028 || code === 0x2029) {
+    if (code === LINE_SEPARATOR || code === PARAGRAPH_SEPARATOR) {
       this.text += "\n".repeat(this.newlines) + String.fromCharCode(code);
       this.newlines = 0;
     } else this.newlines++;
   }
 
+  /** Returns the collected line breaks, and starts over. */
   flush(): string {
     const text = this.text + "\n".repeat(this.newlines);
     this.text = "";
     this.newlines = 0;
     return text;
+  }
+}
+
+/** Skips spaces and tabs. Fails on a tab before the column `indent`, if that is given. */
+function skipBlanks(cursor: YamlCursor, indent: number | undefined): void {
+  for (;;) {
+    const code = cursor.text.charCodeAt(cursor.offset);
+    if (!isBlank(code)) return;
+    if (code === TAB && indent !== undefined && cursor.column < indent)
+      cursor.fail("found a tab character that violates indentation");
+    cursor.offset++;
   }
 }
 
@@ -41,17 +57,13 @@ export function readGap(
   const laterBreaks = new Breaks();
   let hasLineBreak = escaped;
   for (;;) {
-    const code = text.charCodeAt(cursor.offset);
-    if (code === SPACE) cursor.offset++;
-    else if (code === TAB) {
-      if (indent !== undefined && hasLineBreak && cursor.column < indent)
-        cursor.fail("found a tab character that violates indentation");
-      cursor.offset++;
-    } else if (isBreak(code)) {
-      (hasLineBreak ? laterBreaks : firstBreak).read(cursor);
-      hasLineBreak = true;
-    } else break;
+    skipBlanks(cursor, hasLineBreak ? indent : undefined);
+    if (!isBreak(text.charCodeAt(cursor.offset))) break;
+    if (hasLineBreak) laterBreaks.read(cursor);
+    else firstBreak.read(cursor);
+    hasLineBreak = true;
   }
+
   if (!hasLineBreak) return { gap: text.slice(start, cursor.offset), hasLineBreak };
   const head = firstBreak.flush();
   const rest = laterBreaks.flush();

@@ -33,6 +33,7 @@ export class YamlParser {
   private hasDirectives = false;
   private hasVersionDirective = false;
   private readonly tagPrefixes = new Map<string, string>();
+  /** The index in `nodes` of the node that each anchor names. */
   private readonly anchors = new Map<string, number>();
 
   constructor(private readonly scanner: YamlScanner) {}
@@ -63,11 +64,9 @@ export class YamlParser {
     if (token.type === "end" && !this.hasDirectives) {
       return this.documentEnd();
     }
-    for (const [handle, prefix] of [
-      ["!", "!"],
-      ["!!", CORE_TAG_PREFIX],
-    ])
-      if (!this.tagPrefixes.has(handle)) this.tagPrefixes.set(handle, prefix);
+
+    if (!this.tagPrefixes.has("!")) this.tagPrefixes.set("!", "!");
+    if (!this.tagPrefixes.has("!!")) this.tagPrefixes.set("!!", CORE_TAG_PREFIX);
     this.states.push(this.documentEnd);
     if (token.type !== "document start") {
       if (this.hasDirectives) this.fail("did not find expected <document start>", token);
@@ -112,62 +111,76 @@ export class YamlParser {
   }
 
   private parseNode(context: NodeContext): YamlParserState {
-    const { scanner, nodes } = this;
-    let token = scanner.peek();
+    let token = this.scanner.peek();
+    if (token.type === "alias") return this.parseAlias(token);
+
     const { line } = token;
-    if (token.type === "alias") {
-      const target = this.anchors.get(token.text);
-      if (target === undefined) throw new YamlSyntaxError(`unknown anchor '${token.text}' referenced`);
-      nodes.add("alias", line, target, token.text);
-      scanner.skip();
-      return this.popState();
-    }
     let anchor: string | undefined;
     let tagToken: YamlToken | undefined;
-    // a node may have one anchor and one tag, in either order
+    // A node may have one anchor and one tag, in either order.
     while ((token.type === "anchor" && anchor === undefined) || (token.type === "tag" && !tagToken)) {
       if (token.type === "anchor") anchor = token.text;
       else tagToken = token;
       token = this.skipAndPeek();
     }
     const tag = tagToken && this.resolveTag(tagToken);
-    const registerAnchor = (node: number): void => {
-      if (anchor !== undefined) this.anchors.set(anchor, node);
-    };
-    const beginCollection = (kind: "sequence" | "mapping", state: YamlParserState): YamlParserState => {
-      registerAnchor(nodes.begin(kind, line));
-      return state;
-    };
-    if (context === "beside key" && token.type === "-")
-      return beginCollection("sequence", this.indentlessSequenceEntry);
-    switch (token.type) {
-      case "plain":
-      case "text":
-        registerAnchor(
-          tag === undefined ? nodes.add(token.type, line, token.text) : nodes.add("tagged", line, token.text, tag),
-        );
-        scanner.skip();
-        return this.popState();
-      case "[":
-        scanner.skip();
-        return beginCollection("sequence", this.firstFlowEntry);
-      case "{":
-        scanner.skip();
-        return beginCollection("mapping", this.firstFlowKey);
-      case "block sequence":
-        if (context === "flow") break;
-        scanner.skip();
-        return beginCollection("sequence", this.blockEntry);
-      case "block mapping":
-        if (context === "flow") break;
-        scanner.skip();
-        return beginCollection("mapping", this.blockKey);
+
+    if (token.type === "plain" || token.type === "text") {
+      this.registerAnchor(anchor, this.addScalar(token.type, line, token.text, tag));
+      this.scanner.skip();
+      return this.popState();
     }
+
+    const collectionState = this.beginCollection(token.type, context, line, anchor);
+    if (collectionState) return collectionState;
+
+    // A node with an anchor or a tag may be empty.
     if (anchor === undefined && tag === undefined) this.fail("did not find expected node content", token);
-    registerAnchor(tag === undefined ? nodes.add("plain", line, "") : nodes.add("tagged", line, "", tag));
+    this.registerAnchor(anchor, this.addScalar("plain", line, "", tag));
     return this.popState();
   }
 
+  private parseAlias(token: YamlToken): YamlParserState {
+    const target = this.anchors.get(token.text);
+    if (target === undefined) throw new YamlSyntaxError(`unknown anchor '${token.text}' referenced`);
+    this.nodes.add("alias", token.line, target, token.text);
+    this.scanner.skip();
+    return this.popState();
+  }
+
+  private registerAnchor(anchor: string | undefined, node: number): void {
+    if (anchor !== undefined) this.anchors.set(anchor, node);
+  }
+
+  private addScalar(type: "plain" | "text", line: number, text: string, tag: string | undefined): number {
+    return tag === undefined ? this.nodes.add(type, line, text) : this.nodes.add("tagged", line, text, tag);
+  }
+
+  /**
+   * If the next token starts a collection in this context, begins its node and returns the state for its first entry.
+   */
+  private beginCollection(
+    type: YamlTokenKind,
+    context: NodeContext,
+    line: number,
+    anchor: string | undefined,
+  ): YamlParserState | undefined {
+    const begin = (kind: "sequence" | "mapping", state: YamlParserState): YamlParserState => {
+      // A dash belongs to the first entry, so it is not consumed here.
+      if (type !== "-") this.scanner.skip();
+      this.registerAnchor(anchor, this.nodes.begin(kind, line));
+      return state;
+    };
+    if (type === "[") return begin("sequence", this.firstFlowEntry);
+    if (type === "{") return begin("mapping", this.firstFlowKey);
+    if (context === "flow") return undefined;
+    if (type === "block sequence") return begin("sequence", this.blockEntry);
+    if (type === "block mapping") return begin("mapping", this.blockKey);
+    if (type === "-" && context === "beside key") return begin("sequence", this.indentlessSequenceEntry);
+    return undefined;
+  }
+
+  /** Expands a tag token, whose `text` is the handle, such as `!!`, and whose `rest` is the suffix. */
   private resolveTag(token: YamlToken): string {
     if (token.text === "") return token.rest;
     const prefix = this.tagPrefixes.get(token.text);
@@ -311,7 +324,7 @@ export class YamlParser {
   private flowKey(first: boolean): YamlParserState {
     const token = this.flowToken(first, "}");
     if (!token) return this.endCollection();
-    // {a} is {a: null}
+    // A key may have no value: `{a}` means `{a: null}`.
     if (token.type !== "?") return this.parseNodeOrEmpty([], token, token.line, this.noFlowValue, "flow");
     const key = this.skipAndPeek();
     return this.parseNodeOrEmpty([":", ",", "}"], key, key.line, this.flowValue, "flow");

@@ -9,6 +9,7 @@ export class PlainScalar {
   /** The minimum indentation of a continuation line, which is one more than the enclosing collection's. */
   private readonly indent: number;
   private text = "";
+  /** The folded whitespace after `text`. It is added only if more words follow. */
   private gap = "";
   private sawLineBreak = false;
 
@@ -28,7 +29,7 @@ export class PlainScalar {
       const code = text.charCodeAt(end);
       if (code === NEWLINE && this.consumeFinalLineBreak()) return this.finishToken();
       if (!isBlank(code) && !isBreak(code)) return this.finishToken();
-      const { gap, hasLineBreak } = readGap(cursor, false, this.indent);
+      const { gap, hasLineBreak } = readGap(cursor, /* escaped */ false, this.indent);
       this.gap = gap;
       this.sawLineBreak = hasLineBreak;
       if (cursor.flowDepth === 0 && cursor.column < this.indent) return this.finishToken();
@@ -42,7 +43,7 @@ export class PlainScalar {
   }
 
   private finishToken(): YamlToken {
-    // after a line break, a key is possible again
+    // After a line break, a key is possible again.
     if (this.sawLineBreak) this.cursor.keyAllowed = true;
     return new YamlToken("plain", this.line, this.text);
   }
@@ -57,7 +58,8 @@ export class PlainScalar {
     let next = offset + 1;
     while (text.charCodeAt(next) === SPACE) next++;
     const code = text.charCodeAt(next);
-    if (cursor.flowDepth > 0 || next - offset > this.indent || code === TAB || isBreak(code)) return false;
+    const nextLineIndent = next - offset - 1;
+    if (cursor.flowDepth > 0 || nextLineIndent >= this.indent || code === TAB || isBreak(code)) return false;
     cursor.skipLineBreak();
     cursor.offset = next;
     this.sawLineBreak = true;
@@ -65,23 +67,20 @@ export class PlainScalar {
   }
 
   /** Finds the end of the words in this line: a colon after a key, a comment, an indicator, or the line's end. */
-  private endOfWords(offset: number): number {
+  private endOfWords(start: number): number {
     const { text, flowDepth } = this.cursor;
+    let end = start;
     for (;;) {
-      const code = text.charCodeAt(offset);
-      if (code === COLON) {
-        if (isBlankOrEnd(text.charCodeAt(offset + 1))) return offset;
-      } else if (isBlank(code)) {
-        let next = offset + 1;
-        while (isBlank(text.charCodeAt(next))) next++;
-        const following = text.charCodeAt(next);
-        if (following === HASH || isBlankOrEnd(following)) return offset;
-        if (following === COLON && isBlankOrEnd(text.charCodeAt(next + 1))) return offset;
-        if (flowDepth > 0 && isFlowIndicator(following)) return offset;
-        offset = next;
-        continue;
-      } else if (isBlankOrEnd(code) || (flowDepth > 0 && isFlowIndicator(code))) return offset;
-      offset++;
+      // Blanks belong to the scalar only if the character after them does.
+      let next = end;
+      let code = text.charCodeAt(next);
+      while (isBlank(code)) code = text.charCodeAt(++next);
+
+      const startsComment = code === HASH && next > end;
+      const endsKey = code === COLON && isBlankOrEnd(text.charCodeAt(next + 1));
+      if (startsComment || endsKey || isBlankOrEnd(code)) return end;
+      if (flowDepth > 0 && isFlowIndicator(code)) return end;
+      end = next + 1;
     }
   }
 }

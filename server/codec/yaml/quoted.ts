@@ -32,6 +32,7 @@ export class QuotedScalar {
 
   constructor(
     private readonly cursor: YamlCursor,
+    /** The character code of the opening quote. */
     private readonly quote: number,
   ) {
     this.line = cursor.line;
@@ -60,41 +61,40 @@ export class QuotedScalar {
   private readWords(): "quote" | "line" | "escaped" {
     const { cursor, quote } = this;
     const { text } = cursor;
-    let from = cursor.offset;
-    const appendUpTo = (to: number): void => {
-      if (to > from) this.value += text.slice(from, to);
-      cursor.offset = to;
-    };
-    for (let index = from; ; index++) {
-      const charCode = text.charCodeAt(index);
-      if (charCode === quote) {
-        if (charCode !== APOSTROPHE || text.charCodeAt(index + 1) !== APOSTROPHE) {
-          appendUpTo(index);
-          return "quote";
-        }
+    for (;;) {
+      const end = this.findEndOfLiteralText();
+      this.value += text.slice(cursor.offset, end);
+      cursor.offset = end;
+
+      const code = text.charCodeAt(end);
+      const following = text.charCodeAt(end + 1);
+      if (code === APOSTROPHE && following === APOSTROPHE) {
         // Inside single quotes, two apostrophes stand for one.
-        appendUpTo(++index);
-        from = index + 1;
-      } else if (charCode === BACKSLASH && quote !== APOSTROPHE) {
-        appendUpTo(index);
+        this.value += "'";
+        cursor.offset += 2;
+      } else if (code === BACKSLASH) {
         cursor.offset++;
-        if (isBreak(text.charCodeAt(index + 1))) {
+        if (isBreak(following)) {
           cursor.skipLineBreak();
           return "escaped";
         }
         this.value += this.escape();
-        from = cursor.offset;
-        index = from - 1;
-      } else if (isBlank(charCode) || isBreak(charCode) || charCode === END) {
-        let next = index;
-        while (isBlank(text.charCodeAt(next))) next++;
-        const following = text.charCodeAt(next);
-        if (isBreak(following) || following === END) {
-          appendUpTo(index);
-          return "line";
-        }
-        index = next - 1;
+      } else {
+        return code === quote ? "quote" : "line";
       }
+    }
+  }
+
+  /** Finds the next quote or escape sequence, or else the end of the line without its trailing blanks. */
+  private findEndOfLiteralText(): number {
+    const { cursor, quote } = this;
+    const { text } = cursor;
+    let endOfLastWord = cursor.offset;
+    for (let index = cursor.offset; ; index++) {
+      const code = text.charCodeAt(index);
+      if (code === quote || (code === BACKSLASH && quote !== APOSTROPHE)) return index;
+      if (isBreak(code) || code === END) return endOfLastWord;
+      if (!isBlank(code)) endOfLastWord = index + 1;
     }
   }
 
@@ -109,12 +109,13 @@ export class QuotedScalar {
       cursor.offset++;
       return char;
     }
+
     const hexDigits = text.slice(cursor.offset + 1, cursor.offset + 1 + digitCount);
     if (!/^[\da-f]+$/i.test(hexDigits) || hexDigits.length < digitCount)
       cursor.fail("did not find expected hexdecimal number");
     const value = Number.parseInt(hexDigits, 16);
-    if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff)
-      cursor.fail("found invalid Unicode character escape code");
+    const isSurrogate = value >= 0xd800 && value <= 0xdfff;
+    if (isSurrogate || value > 0x10ffff) cursor.fail("found invalid Unicode character escape code");
     cursor.offset += 1 + digitCount;
     return String.fromCodePoint(value);
   }

@@ -36,22 +36,27 @@ export function resolvePlain(text: string): YamlScalar {
   if (text !== "" && !NON_STRING_STARTS.has(text.charCodeAt(0))) return text;
   const word = parseKeyword(text);
   if (word !== undefined) return word;
-  const code = text.charCodeAt(0);
-  const startsLikeKeyword = code > NINE;
-  if (startsLikeKeyword) return text;
+  // Letters and `~` come after the digits in ASCII, and signs and the dot before them.
+  const startsLikeKeyword = text.charCodeAt(0) > NINE;
+  return startsLikeKeyword ? text : (parseNumber(text) ?? text);
+}
+
+function parseNumber(text: string): number | NumberText | undefined {
   // Fast path for decimal integers that a double holds exactly.
   if (text.length < 16 && /^(?:0|[1-9]\d*)$/.test(text)) return Number(text);
   if (INFINITE.test(text)) {
     if (/nan$/i.test(text)) return Number.NaN;
     return text.startsWith("-") ? -Infinity : Infinity;
   }
+
   // Underscores in numbers are ignored. But if the number starts with a dot, Go allows them only between digits.
-  const digits = code === DOT && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
+  const hasMisplacedUnderscore = text.charCodeAt(0) === DOT && /(?<!\d)_|_(?!\d)/.test(text);
+  const digits = hasMisplacedUnderscore ? text : text.replaceAll("_", "");
   const integer = parseYamlInteger(digits);
   if (integer !== undefined)
     return Number.isSafeInteger(Number(integer)) ? Number(integer) : new NumberText(String(integer));
   if (FLOAT.test(digits) && Number.isFinite(Number(digits))) return toJsonNumber(Number(digits));
-  return parseSignedBinary(digits) ?? text;
+  return parseSignedBinary(digits);
 }
 
 type YamlTag = "null" | "bool" | "int" | "float" | "timestamp" | "str";
@@ -89,11 +94,12 @@ function decodeBinary(text: string): string {
 /** Formats a value like Go's `%#v`. */
 export function goSyntax(value: unknown): string {
   if (typeof value === "string") return quote(value);
-  if (value === null || typeof value !== "object") return value === null ? "<nil>" : String(value);
+  if (value === null) return "<nil>";
+  if (typeof value !== "object") return String(value);
   if (value instanceof NumberText) return value.text;
   if (Array.isArray(value)) return `[]interface {}{${value.map(goElement).join(", ")}}`;
-  return `map[interface {}]interface {}{${Object.entries(value)
-    .map(([key, item]) => `${quote(key)}:${goElement(item)}`)
-    .join(", ")}}`;
+  const entries = Object.entries(value).map(([key, item]) => `${quote(key)}:${goElement(item)}`);
+  return `map[interface {}]interface {}{${entries.join(", ")}}`;
 }
+
 const goElement = (value: unknown): string => (value === null ? "interface {}(nil)" : goSyntax(value));

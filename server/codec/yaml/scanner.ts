@@ -44,6 +44,7 @@ const MAX_DEPTH = 10_000;
 const DISCARD_BATCH = 1000;
 
 export class YamlScanner extends YamlCursor {
+  /** The indentation of each enclosing block collection, outermost first. */
   private readonly indents: number[] = [];
   /** The possible simple key at each level of flow nesting. */
   private readonly keys: SimpleKey[] = [noKey(0)];
@@ -96,8 +97,9 @@ export class YamlScanner extends YamlCursor {
   private settleTokens(): void {
     while (this.settledCount < this.tokens.length) {
       const { key } = this.tokens[this.settledCount];
-      if (key !== undefined && key.tokenIndex === this.discardedCount + this.settledCount && this.recheckKey(key))
-        return;
+      // SimpleKey objects are reused, so the token's key may by now describe a later token.
+      const isOwnKey = key !== undefined && key.tokenIndex === this.discardedCount + this.settledCount;
+      if (isOwnKey && this.recheckKey(key)) return;
       this.settledCount++;
     }
   }
@@ -157,6 +159,7 @@ export class YamlScanner extends YamlCursor {
     this.pendingKey = key;
   }
 
+  /** Rules out the possible simple key at the current level. Throws if that key was required. */
   private removeKey(): void {
     const key = this.keys[this.keys.length - 1];
     if (key.possible && key.required) this.fail("could not find expected ':'");
@@ -188,7 +191,7 @@ export class YamlScanner extends YamlCursor {
     const { text } = this;
     for (;;) {
       let code = text.charCodeAt(this.offset);
-      // tabs are not allowed as indentation where a key could begin
+      // Tabs are not allowed as indentation where a key could begin.
       while (code === SPACE || (code === TAB && (this.flowDepth > 0 || !this.keyAllowed)))
         code = text.charCodeAt(++this.offset);
       if (code === HASH) this.skipComment();
@@ -220,19 +223,27 @@ export class YamlScanner extends YamlCursor {
   /** Scans the token that starts with this character. */
   private fetchContent(code: number): void {
     const blankFollows = isBlankOrEnd(this.text.charCodeAt(this.offset + 1));
-    const inFlow = this.flowDepth > 0;
-    const startsBlockScalar = code === PIPE || code === GREATER_THAN;
-    if (code === TAB || code === PERCENT || code === AT_SIGN || code === BACKTICK || (inFlow && startsBlockScalar))
-      this.fail("found character that cannot start any token");
+    // In a flow collection, `?` and `:` are indicators even if no blank follows.
+    const mayBeKeyIndicator = blankFollows || this.flowDepth > 0;
     if (code === OPEN_BRACKET) this.fetchFlowStart("[");
     else if (code === OPEN_BRACE) this.fetchFlowStart("{");
     else if (code === CLOSE_BRACKET) this.fetchFlowEnd("]");
     else if (code === CLOSE_BRACE) this.fetchFlowEnd("}");
     else if (code === COMMA) this.fetchComma();
     else if (code === DASH && blankFollows) this.fetchBlockEntry();
-    else if (code === QUESTION && (blankFollows || inFlow)) this.fetchExplicitKey();
-    else if (code === COLON && (blankFollows || inFlow)) this.fetchColon();
-    else if (code === ASTERISK) this.fetchNodeProperty(() => readAnchor(this, "alias"));
+    else if (code === QUESTION && mayBeKeyIndicator) this.fetchExplicitKey();
+    else if (code === COLON && mayBeKeyIndicator) this.fetchColon();
+    else this.fetchNodeToken(code);
+  }
+
+  /** Scans an alias, an anchor, a tag or a scalar. */
+  private fetchNodeToken(code: number): void {
+    const inFlow = this.flowDepth > 0;
+    const startsBlockScalar = code === PIPE || code === GREATER_THAN;
+    if (code === TAB || code === PERCENT || code === AT_SIGN || code === BACKTICK || (inFlow && startsBlockScalar))
+      this.fail("found character that cannot start any token");
+
+    if (code === ASTERISK) this.fetchNodeProperty(() => readAnchor(this, "alias"));
     else if (code === AMPERSAND) this.fetchNodeProperty(() => readAnchor(this, "anchor"));
     else if (code === EXCLAMATION) this.fetchNodeProperty(() => readTag(this));
     else if (startsBlockScalar) this.fetchBlockScalar(code === PIPE);

@@ -29,6 +29,7 @@ import type { CompiledRule } from "./compile.js";
 /** The cost budget of all rules for one object. Source: apiserver pkg/apis/cel/config.go RuntimeCELCostBudget. */
 const OBJECT_BUDGET = 10_000_000;
 const MAX_MESSAGE_BYTES = 5 * 1024;
+const OUT_OF_BUDGET = "validation failed due to running out of cost budget, no further validation rules will be run";
 
 export interface RuleValidationResult {
   readonly errors: readonly FieldError[];
@@ -98,6 +99,15 @@ interface ValidatedValue {
   readonly value: unknown;
 }
 
+/** The variables of a rule. `oldSelf` is present only if there is an old value and one of the node's rules uses it. */
+type RuleVariables = Readonly<Record<string, CelValue>>;
+
+/** Wraps `oldSelf` in an optional, for a rule that sets `optionalOldSelf`. */
+const withOptionalOldSelf = ({ self, oldSelf }: RuleVariables): RuleVariables => ({
+  self,
+  oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf),
+});
+
 class Evaluation {
   readonly errors: FieldError[] = [];
   readonly warnings: string[] = [];
@@ -107,6 +117,16 @@ class Evaluation {
   private stop(): never {
     this.budget = -1;
     throw STOP_VALIDATION;
+  }
+
+  /** Reports that a rule could not be evaluated. Such an error is never turned into a warning. */
+  private reportError({ node, path }: ValidatedValue, detail: string): void {
+    this.errors.push(invalid(path || "<nil>", node.props.type ?? "", detail));
+  }
+
+  private stopWithError(target: ValidatedValue, detail: string): never {
+    this.reportError(target, detail);
+    this.stop();
   }
 
   /** Subtracts an evaluation's cost from the budget. Returns false if the remaining budget does not cover it. */
@@ -152,14 +172,18 @@ class Evaluation {
     const fieldHistory = (key: string): ValueHistory => {
       // The root's apiVersion and kind never count as unchanged. Both objects have been converted to the same version,
       // so comparing them would prove nothing.
-      if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NO_HISTORY;
+      const isRoot = history.own && !history.around;
+      if (isRoot && (key === "apiVersion" || key === "kind")) return NO_HISTORY;
       return childHistory(history, value, (own) => own.field(value, key));
     };
-    if (additional)
+
+    if (additional) {
       for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], oldField(key), fieldHistory(key));
-    for (const [key, checks] of properties)
-      if (has(value, key))
-        this.walk(checks, path ? `${path}.${key}` : key, value[key], oldField(key), fieldHistory(key));
+    }
+    for (const [key, checks] of properties) {
+      if (!has(value, key)) continue;
+      this.walk(checks, path ? `${path}.${key}` : key, value[key], oldField(key), fieldHistory(key));
+    }
   }
 
   private evaluateRules(
@@ -171,50 +195,63 @@ class Evaluation {
   ): void {
     if (!rules) return;
     const { list, usesOld, read } = rules;
-    const field = path || "<nil>";
-    const fail = (detail: string): number => this.errors.push(invalid(field, node.props.type ?? "", detail));
-    if (this.budget <= 0) {
-      fail("validation failed due to running out of cost budget, no further validation rules will be run");
-      this.stop();
-    }
+    const target: ValidatedValue = { node, path, value };
+    if (this.budget <= 0) this.stopWithError(target, OUT_OF_BUDGET);
+
     const self = read(value);
     const oldSelf = usesOld && old !== undefined ? read(old) : undefined;
-    const variables: Readonly<Record<string, CelValue>> = oldSelf === undefined ? { self } : { self, oldSelf };
+    const variables: RuleVariables = oldSelf === undefined ? { self } : { self, oldSelf };
+    const hasOldValue = old !== undefined;
     for (const compiled of list) {
-      const { rule, source } = compiled;
-      if (!rule) continue;
-      if ("error" in rule) {
-        fail(`rule compile error: ${rule.error}`);
-        continue;
-      }
-      const { optionalOldSelf = false } = source;
-      if (compiled.usesOld && old === undefined && !optionalOldSelf) continue;
-      const result = rule.program.run(
-        optionalOldSelf ? { self, oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf) } : variables,
+      const outcome = this.runRule(compiled, target, variables, hasOldValue);
+      if (outcome !== "failed") continue;
+      const isRatcheted = !compiled.usesOld && isUnchanged(history, value);
+      this.reportFailedRule(compiled, target, variables, isRatcheted);
+    }
+  }
+
+  /** Runs one rule and charges its cost. Reports an "error" outcome itself, and leaves "failed" to the caller. */
+  private runRule(
+    { rule, source, usesOld }: CompiledRule,
+    target: ValidatedValue,
+    variables: RuleVariables,
+    hasOldValue: boolean,
+  ): "passed" | "failed" | "skipped" | "error" {
+    if (!rule) return "skipped";
+    if ("error" in rule) {
+      this.reportError(target, `rule compile error: ${rule.error}`);
+      return "error";
+    }
+    const { optionalOldSelf = false } = source;
+    if (usesOld && !hasOldValue && !optionalOldSelf) return "skipped";
+
+    const result = rule.program.run(optionalOldSelf ? withOptionalOldSelf(variables) : variables);
+    if (!this.charge(result)) this.stopWithError(target, OUT_OF_BUDGET);
+    if ("error" in result) {
+      this.reportEvaluationError(target, source, result);
+      return "error";
+    }
+    return result.value === true ? "passed" : "failed";
+  }
+
+  /** Reports a rule's runtime error. Ends the validation if the rule exceeded its cost limit. */
+  private reportEvaluationError(
+    target: ValidatedValue,
+    source: ValidationRule,
+    { error, exceeded }: Extract<EvaluationResult, { error: string }>,
+  ): void {
+    if (error.startsWith("no such overload")) {
+      this.reportError(
+        target,
+        `'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`,
       );
-      if (!this.charge(result)) {
-        fail("validation failed due to running out of cost budget, no further validation rules will be run");
-        this.stop();
-      }
-      if ("error" in result) {
-        const { error, exceeded } = result;
-        if (error.startsWith("no such overload"))
-          fail(
-            `'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`,
-          );
-        else if (exceeded) {
-          fail(
-            `'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${ruleErrorText(source)}`,
-          );
-          this.stop();
-        } else fail(`${error} evaluating rule: ${ruleErrorText(source)}`);
-      } else if (result.value !== true)
-        this.reportFailedRule(
-          compiled,
-          { node, path, value },
-          variables,
-          !compiled.usesOld && isUnchanged(history, value),
-        );
+    } else if (exceeded) {
+      this.stopWithError(
+        target,
+        `'${error}': no further validation rules will be run due to call cost exceeds limit for rule: ${ruleErrorText(source)}`,
+      );
+    } else {
+      this.reportError(target, `${error} evaluating rule: ${ruleErrorText(source)}`);
     }
   }
 
@@ -222,7 +259,7 @@ class Evaluation {
   private reportFailedRule(
     compiled: CompiledRule,
     { node, path, value }: ValidatedValue,
-    variables: Readonly<Record<string, CelValue>>,
+    variables: RuleVariables,
     isRatcheted: boolean,
   ): void {
     const { source, field } = compiled;
@@ -231,7 +268,7 @@ class Evaluation {
       if (isRatcheted) this.warnings.push(`${error.field}: ${error.message}`);
       else this.errors.push(error);
     };
-    const message = this.message(compiled, variables);
+    const message = this.evaluateMessage(compiled, variables);
     if (typeof message === "object") {
       add(invalid(fieldPath, node.props.type ?? "", message.error));
       this.stop();
@@ -243,9 +280,9 @@ class Evaluation {
    * Evaluates a rule's messageExpression. Returns undefined if it is absent or gives no usable message. Returns an
    * `error` if it exceeds a cost limit, in which case the caller must stop validating.
    */
-  private message(
+  private evaluateMessage(
     { message, source }: CompiledRule,
-    variables: Readonly<Record<string, CelValue>>,
+    variables: RuleVariables,
   ): string | undefined | { readonly error: string } {
     if (!message || "error" in message) return undefined;
     const result = message.program.run(variables);
@@ -255,12 +292,11 @@ class Evaluation {
           "messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run",
       };
     if ("error" in result) {
+      if (!result.exceeded) return undefined;
       const expression = quote(source.messageExpression ?? "");
-      return result.exceeded
-        ? {
-            error: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}`,
-          }
-        : undefined;
+      return {
+        error: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}`,
+      };
     }
     const text = typeof result.value === "string" ? trimSpace(result.value) : "";
     return text === "" || text.includes("\n") || byteLength(text) > MAX_MESSAGE_BYTES ? undefined : text;

@@ -16,16 +16,34 @@ export function apiServiceName(name: string, _prefix: boolean, object?: APIServi
     : [`must be \`spec.version+"."+spec.group\`: ${quote(`${version}.${group}`)}`];
 }
 
+/** Validates an APIService without `spec.service`, which the API server serves itself. */
+function validateLocalBackend({ caBundle, insecureSkipTLSVerify }: Partial<APIServiceSpec>): FieldError[] {
+  const errors: FieldError[] = [];
+  const bytes = Buffer.from(caBundle ?? "", "base64").length;
+  if (bytes > 0) errors.push(invalid("spec.caBundle", `${bytes} bytes`, "local APIServices may not have a caBundle"));
+  if (insecureSkipTLSVerify)
+    errors.push(invalid("spec.insecureSkipTLSVerify", true, "local APIServices may not have insecureSkipTLSVerify"));
+  return errors;
+}
+
+function validateServiceBackend(
+  service: NonNullable<APIServiceSpec["service"]>,
+  { caBundle, insecureSkipTLSVerify }: Partial<APIServiceSpec>,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  if (!service.namespace) errors.push(required("spec.service.namespace"));
+  if (!service.name) errors.push(required("spec.service.name"));
+  const port = service.port ?? 0;
+  const messages = isValidPortNum(port);
+  if (messages.length > 0) errors.push(invalid("spec.service.port", port, `port is not valid: ${messages.join(", ")}`));
+  if (insecureSkipTLSVerify && caBundle)
+    errors.push(invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present"));
+  return errors;
+}
+
 export function validateAPIService(object: APIService): FieldError[] {
-  const {
-    group = "",
-    version = "",
-    groupPriorityMinimum = 0,
-    versionPriority = 0,
-    service,
-    caBundle = "",
-    insecureSkipTLSVerify = false,
-  } = specOf(object);
+  const spec = specOf(object);
+  const { group = "", version = "", groupPriorityMinimum = 0, versionPriority = 0, service } = spec;
   const errors: FieldError[] = [];
   if (group === "" && version !== "v1")
     errors.push(required("spec.group", "only v1 may have an empty group and it better be legacy kube"));
@@ -35,21 +53,9 @@ export function validateAPIService(object: APIService): FieldError[] {
     errors.push(invalid("spec.groupPriorityMinimum", groupPriorityMinimum, "must be positive and less than 20000"));
   if (versionPriority <= 0 || versionPriority > 1000)
     errors.push(invalid("spec.versionPriority", versionPriority, "must be positive and less than 1000"));
-  if (!service) {
-    const bytes = Buffer.from(caBundle ?? "", "base64").length;
-    if (bytes > 0) errors.push(invalid("spec.caBundle", `${bytes} bytes`, "local APIServices may not have a caBundle"));
-    if (insecureSkipTLSVerify)
-      errors.push(invalid("spec.insecureSkipTLSVerify", true, "local APIServices may not have insecureSkipTLSVerify"));
-    return errors;
-  }
-  if (!service.namespace) errors.push(required("spec.service.namespace"));
-  if (!service.name) errors.push(required("spec.service.name"));
-  const port = service.port ?? 0;
-  const messages = isValidPortNum(port);
-  if (messages.length > 0) errors.push(invalid("spec.service.port", port, `port is not valid: ${messages.join(", ")}`));
-  if (insecureSkipTLSVerify && caBundle)
-    errors.push(invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present"));
-  return errors;
+
+  const backendErrors = service ? validateServiceBackend(service, spec) : validateLocalBackend(spec);
+  return [...errors, ...backendErrors];
 }
 
 export const validateAPIServiceUpdate = (object: APIService, old: APIService): FieldError[] => [

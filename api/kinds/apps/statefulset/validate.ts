@@ -98,55 +98,69 @@ function templateOfPods(spec: StatefulSetSpec): PodTemplateSpec {
   };
 }
 
+function validatePodManagementPolicy(spec: StatefulSetSpec, path: string): FieldError[] {
+  const policy = spec.podManagementPolicy ?? "";
+  if (policy === "") return [required(path)];
+  if (policy === "OrderedReady" || policy === "Parallel") return [];
+  return [invalid(path, typed(policy), "must be 'OrderedReady' or 'Parallel'")];
+}
+
+const validateClaimTemplates = (spec: StatefulSetSpec, path: string): FieldError[] =>
+  (spec.volumeClaimTemplates ?? []).flatMap((claim, i) => validateClaimSpec(claim.spec ?? {}, `${path}[${i}].spec`));
+
+function validateSelector({ selector }: StatefulSetSpec, path: string): FieldError[] {
+  if (!selector) return [required(path)];
+  const errors = validateLabelSelector(selector, {}, path);
+  const requirementCount = Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0);
+  if (requirementCount > 0) return errors;
+  return [...errors, invalid(path, showSelector(selector), "empty selector is invalid for statefulset")];
+}
+
+/** Validates the pod template, and that the selector matches it. If the selector is invalid, reports only that. */
+function validateSelectedTemplate(
+  spec: StatefulSetSpec,
+  path: string,
+  options: PodValidationOptions,
+  relaxations: StatefulSetOptions,
+): FieldError[] {
+  const selector = compileSelector(spec.selector);
+  if (!selector) return [invalid(`${path}.selector`, showSelector(spec.selector), "")];
+
+  const template = templateOfPods(spec);
+  const fieldPath = `${path}.template`;
+  const annotations = template.metadata?.annotations;
+  return [
+    ...validateTemplateLabels(template, selector, fieldPath),
+    ...(relaxations.skipPodTemplate ? [] : validatePodTemplateSpec(template, fieldPath, options)),
+    // Like upstream, validate the labels and annotations a second time, under a different path. An invalid one is
+    // therefore reported twice.
+    ...validateLabels(template.metadata?.labels, `${fieldPath}.labels`),
+    ...validateAnnotations(annotations, `${fieldPath}.annotations`),
+    ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${fieldPath}.annotations`, options),
+  ];
+}
+
 function validateSpec(
   spec: StatefulSetSpec,
   path: string,
   options: PodValidationOptions,
   relaxations: StatefulSetOptions,
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  const policy = spec.podManagementPolicy ?? "";
-  if (policy === "") errors.push(required(`${path}.podManagementPolicy`));
-  else if (policy !== "OrderedReady" && policy !== "Parallel")
-    errors.push(invalid(`${path}.podManagementPolicy`, typed(policy), "must be 'OrderedReady' or 'Parallel'"));
-  errors.push(
+  const { skipClaimTemplates, allowInvalidServiceName } = relaxations;
+  const { ordinals, serviceName } = spec;
+  return [
+    ...validatePodManagementPolicy(spec, `${path}.podManagementPolicy`),
     ...validateUpdateStrategy(spec, `${path}.updateStrategy`),
     ...validateRetention(spec, `${path}.persistentVolumeClaimRetentionPolicy`),
-  );
-  if (!relaxations.skipClaimTemplates)
-    for (const [i, claim] of (spec.volumeClaimTemplates ?? []).entries())
-      errors.push(...validateClaimSpec(claim.spec ?? {}, `${path}.volumeClaimTemplates[${i}].spec`));
-  errors.push(
+    ...(skipClaimTemplates ? [] : validateClaimTemplates(spec, `${path}.volumeClaimTemplates`)),
     ...validateNonnegative(spec.replicas ?? 0, `${path}.replicas`),
     ...validateNonnegative(spec.minReadySeconds ?? 0, `${path}.minReadySeconds`),
-  );
-  if (spec.ordinals) errors.push(...validateNonnegative(spec.ordinals.start ?? 0, `${path}.ordinals.start`));
-  if (!relaxations.allowInvalidServiceName && spec.serviceName)
-    errors.push(...validateDNS1123Label(spec.serviceName, `${path}.serviceName`));
-  const selector = spec.selector;
-  if (!selector) errors.push(required(`${path}.selector`));
-  else {
-    errors.push(...validateLabelSelector(selector, {}, `${path}.selector`));
-    if (Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-      errors.push(invalid(`${path}.selector`, showSelector(selector), "empty selector is invalid for statefulset"));
-  }
-  const compiled = compileSelector(selector);
-  if (!compiled) errors.push(invalid(`${path}.selector`, showSelector(selector), ""));
-  else {
-    const template = templateOfPods(spec);
-    const fieldPath = `${path}.template`;
-    const annotations = template.metadata?.annotations;
-    errors.push(...validateTemplateLabels(template, compiled, fieldPath));
-    if (!relaxations.skipPodTemplate) errors.push(...validatePodTemplateSpec(template, fieldPath, options));
-    // Like upstream, validate the labels and annotations a second time, under a different path. An invalid one is
-    // therefore reported twice.
-    errors.push(
-      ...validateLabels(template.metadata?.labels, `${fieldPath}.labels`),
-      ...validateAnnotations(annotations, `${fieldPath}.annotations`),
-      ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${fieldPath}.annotations`, options),
-    );
-  }
-  return [...errors, ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`)];
+    ...(ordinals ? validateNonnegative(ordinals.start ?? 0, `${path}.ordinals.start`) : []),
+    ...(serviceName && !allowInvalidServiceName ? validateDNS1123Label(serviceName, `${path}.serviceName`) : []),
+    ...validateSelector(spec, `${path}.selector`),
+    ...validateSelectedTemplate(spec, path, options, relaxations),
+    ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`),
+  ];
 }
 
 export const validateStatefulSet = (object: StatefulSet, release: Release): FieldError[] =>

@@ -15,7 +15,15 @@ import type {
 import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import type { JsonObjectReader } from "./reader.js";
 
-type MetricSides = Partial<Record<"target" | "current", MetricValueStatus>>;
+/** The field that holds a metric's values: "target" in a spec, and "current" in a status. */
+type MetricSide = "target" | "current";
+type MetricSides = Partial<Record<MetricSide, MetricValueStatus>>;
+
+/** An object, pods or external metric of a spec or a status. */
+interface IdentifiedMetricSource extends MetricSides {
+  readonly metric?: MetricIdentifier;
+  readonly describedObject?: CrossVersionObjectReference;
+}
 
 const referenceToV1 = (ref: CrossVersionObjectReference | undefined): CrossVersionObjectReference => ({
   kind: ref?.kind ?? "",
@@ -29,44 +37,48 @@ const identifier = (name: string | undefined, selector: LabelSelector | undefine
   selector: selector ?? undefined,
 });
 
-/**
- * Converts a v2 metric to v1. `side` is "target" for a spec and "current" for a status. Some values that a spec may
- * omit are written as "0" in a status.
- */
-function toV1(metric: MetricSpec | MetricStatus, side: keyof MetricSides): object {
+/** Some values that a spec may omit are written as "0" in a status. */
+const VALUE_IF_MISSING = { target: undefined, current: "0" } as const;
+
+const objectMetricToV1 = (object: IdentifiedMetricSource, side: MetricSide): object => ({
+  target: referenceToV1(object.describedObject),
+  metricName: object.metric?.name ?? "",
+  [`${side}Value`]: object[side]?.value ?? "0",
+  selector: object.metric?.selector ?? undefined,
+  averageValue: object[side]?.averageValue ?? undefined,
+});
+
+const podsMetricToV1 = (pods: IdentifiedMetricSource, side: MetricSide): object => ({
+  metricName: pods.metric?.name ?? "",
+  [`${side}AverageValue`]: pods[side]?.averageValue ?? "0",
+  selector: pods.metric?.selector ?? undefined,
+});
+
+const averagesToV1 = (source: MetricSides, side: MetricSide): object => ({
+  [`${side}AverageUtilization`]: source[side]?.averageUtilization ?? undefined,
+  [`${side}AverageValue`]: source[side]?.averageValue ?? VALUE_IF_MISSING[side],
+});
+
+const externalMetricToV1 = (external: IdentifiedMetricSource, side: MetricSide): object => ({
+  metricName: external.metric?.name ?? "",
+  metricSelector: external.metric?.selector ?? undefined,
+  [`${side}Value`]: external[side]?.value ?? VALUE_IF_MISSING[side],
+  [`${side}AverageValue`]: external[side]?.averageValue ?? undefined,
+});
+
+function toV1(metric: MetricSpec | MetricStatus, side: MetricSide): object {
   const { object, pods, resource, containerResource, external } = metric;
-  const valueIfMissing = side === "current" ? "0" : undefined;
-  const valuesOf = (sides: MetricSides): MetricValueStatus | undefined => sides[side];
-  const averagesToV1 = (source: MetricSides): object => ({
-    [`${side}AverageUtilization`]: source[side]?.averageUtilization ?? undefined,
-    [`${side}AverageValue`]: source[side]?.averageValue ?? valueIfMissing,
-  });
   return {
     type: metric.type ?? "",
-    object: object && {
-      target: referenceToV1(object.describedObject),
-      metricName: object.metric?.name ?? "",
-      [`${side}Value`]: valuesOf(object)?.value ?? "0",
-      selector: object.metric?.selector ?? undefined,
-      averageValue: valuesOf(object)?.averageValue ?? undefined,
-    },
-    pods: pods && {
-      metricName: pods.metric?.name ?? "",
-      [`${side}AverageValue`]: valuesOf(pods)?.averageValue ?? "0",
-      selector: pods.metric?.selector ?? undefined,
-    },
-    resource: resource && { name: resource.name ?? "", ...averagesToV1(resource) },
+    object: object && objectMetricToV1(object, side),
+    pods: pods && podsMetricToV1(pods, side),
+    resource: resource && { name: resource.name ?? "", ...averagesToV1(resource, side) },
     containerResource: containerResource && {
       name: containerResource.name ?? "",
-      ...averagesToV1(containerResource),
+      ...averagesToV1(containerResource, side),
       container: containerResource.container ?? "",
     },
-    external: external && {
-      metricName: external.metric?.name ?? "",
-      metricSelector: external.metric?.selector ?? undefined,
-      [`${side}Value`]: valuesOf(external)?.value ?? valueIfMissing,
-      [`${side}AverageValue`]: valuesOf(external)?.averageValue ?? undefined,
-    },
+    external: external && externalMetricToV1(external, side),
   };
 }
 
@@ -79,13 +91,21 @@ const readReference = (reader: JsonObjectReader | undefined): CrossVersionObject
   apiVersion: reader?.text("apiVersion"),
 });
 
+function objectMetricTarget(value: string, averageValue: string | undefined): MetricTarget {
+  if (averageValue === undefined) return { type: "Value", value };
+  // v1 cannot omit `targetValue`. If the metric has an average value, a zero `targetValue` therefore means "not
+  // set".
+  return { type: "AverageValue", value: isZeroQuantity(value) ? undefined : value, averageValue };
+}
+
+function readResourceTarget(reader: JsonObjectReader): MetricTarget {
+  const averageUtilization = reader.int("targetAverageUtilization");
+  const type = averageUtilization === undefined ? "AverageValue" : "Utilization";
+  return { type, averageValue: reader.quantity("targetAverageValue"), averageUtilization };
+}
+
 /** Converts a v1 MetricSpec from an annotation to v2. Throws if a field has the wrong type. */
 export function specFromV1(reader: JsonObjectReader): MetricSpec {
-  const readResourceTarget = (reader: JsonObjectReader): MetricTarget => {
-    const averageUtilization = reader.int("targetAverageUtilization");
-    const type = averageUtilization === undefined ? "AverageValue" : "Utilization";
-    return { type, averageValue: reader.quantity("targetAverageValue"), averageUtilization };
-  };
   const object = reader.object("object");
   const pods = reader.object("pods");
   const resource = reader.object("resource");
@@ -98,16 +118,7 @@ export function specFromV1(reader: JsonObjectReader): MetricSpec {
     type: reader.text("type") ?? "",
     object: object && {
       describedObject: readReference(object.object("target")),
-      // v1 cannot omit `targetValue`. If the metric has an average value, a zero `targetValue` therefore means "not
-      // set".
-      target:
-        objectAverage === undefined
-          ? { type: "Value", value: objectValue }
-          : {
-              type: "AverageValue",
-              value: isZeroQuantity(objectValue) ? undefined : objectValue,
-              averageValue: objectAverage,
-            },
+      target: objectMetricTarget(objectValue, objectAverage),
       metric: identifier(object.text("metricName"), object.selector("selector")),
     },
     pods: pods && {
@@ -131,12 +142,13 @@ export function specFromV1(reader: JsonObjectReader): MetricSpec {
   };
 }
 
+const readResourceStatus = (reader: JsonObjectReader): MetricValueStatus => ({
+  averageValue: reader.quantity("currentAverageValue") ?? "0",
+  averageUtilization: reader.int("currentAverageUtilization"),
+});
+
 /** Converts a v1 MetricStatus from an annotation to v2. */
 export function statusFromV1(reader: JsonObjectReader): MetricStatus {
-  const readResourceStatus = (reader: JsonObjectReader): MetricValueStatus => ({
-    averageValue: reader.quantity("currentAverageValue") ?? "0",
-    averageUtilization: reader.int("currentAverageUtilization"),
-  });
   const object = reader.object("object");
   const pods = reader.object("pods");
   const resource = reader.object("resource");

@@ -17,6 +17,11 @@ const TIME_ZONE =
 const SUSPEND =
   "This flag tells the controller to suspend subsequent executions, it does not apply to already started executions.  Defaults to false.";
 
+function formatSuspend(suspend: boolean | undefined): string {
+  if (suspend === undefined) return "<unset>";
+  return suspend ? "True" : "False";
+}
+
 export const cronJobPrinter = objectPrinter<CronJob>(
   [
     column("Schedule", "string", "The schedule in Cron format, see https://en.wikipedia.org/wiki/Cron."),
@@ -31,11 +36,10 @@ export const cronJobPrinter = objectPrinter<CronJob>(
   ],
   (object, ctx) => {
     const { spec, status = {} } = object;
-    const suspended = spec.suspend === undefined ? "<unset>" : spec.suspend ? "True" : "False";
     return [
       spec.schedule ?? "",
       spec.timeZone ?? "<none>",
-      suspended,
+      formatSuspend(spec.suspend),
       status.active?.length ?? 0,
       status.lastScheduleTime ? translateTimestampSince(ctx.now, status.lastScheduleTime) : "<none>",
       ...containerCells(spec.jobTemplate?.spec?.template?.spec),

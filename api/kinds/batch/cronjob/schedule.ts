@@ -23,6 +23,7 @@ export interface Schedule {
 interface CronBounds {
   readonly min: number;
   readonly max: number;
+  /** The names that may be used in place of the numbers, starting at `min`. */
   readonly names?: readonly string[];
 }
 
@@ -59,11 +60,17 @@ function numberOrName(text: string, { names, min }: CronBounds): number {
   return nameIndex < 0 ? toNumber(text) : nameIndex + min;
 }
 
-/**
- * Parses a cron range (`*`, `?`, `n` or `n-m`) with an optional `/step`, and adds its values to `values`. Returns
- * whether it is a wildcard without a step above 1.
- */
-function parseRange(text: string, bounds: CronBounds, values: Set<number>): boolean {
+/** Every `step`th value from `start` to `end`, inclusive. */
+interface CronRange {
+  readonly start: number;
+  readonly end: number;
+  readonly step: number;
+  /** Whether the range is a wildcard without a step above 1. */
+  readonly star: boolean;
+}
+
+/** Parses a cron range (`*`, `?`, `n` or `n-m`) with an optional `/step`. */
+function parseRange(text: string, bounds: CronBounds): CronRange {
   const [range = "", ...steps] = text.split("/");
   const [rangeStart = "", ...rangeEnds] = range.split("-");
   let star = rangeStart === "*" || rangeStart === "?";
@@ -82,19 +89,27 @@ function parseRange(text: string, bounds: CronBounds, values: Set<number>): bool
     if (rangeEnds.length === 0) end = bounds.max;
     if (step > 1) star = false;
   }
+  return { start, end, step, star };
+}
+
+function validateRange({ start, end, step }: CronRange, text: string, bounds: CronBounds): void {
   if (start < bounds.min)
     throw new ScheduleError(`beginning of range (${start}) below minimum (${bounds.min}): ${text}`);
   if (end > bounds.max) throw new ScheduleError(`end of range (${end}) above maximum (${bounds.max}): ${text}`);
   if (start > end) throw new ScheduleError(`beginning of range (${start}) beyond end of range (${end}): ${text}`);
   if (step === 0) throw new ScheduleError(`step of range should be a positive number: ${text}`);
-  for (let n = start; n <= end; n += step) values.add(n);
-  return star;
 }
 
 function parseField(text: string, bounds: CronBounds): CronField {
   const values = new Set<number>();
   let star = false;
-  for (const range of new Set(text.split(","))) if (range !== "") star = parseRange(range, bounds, values) || star;
+  for (const rangeText of new Set(text.split(","))) {
+    if (rangeText === "") continue;
+    const range = parseRange(rangeText, bounds);
+    validateRange(range, rangeText, bounds);
+    for (let value = range.start; value <= range.end; value += range.step) values.add(value);
+    if (range.star) star = true;
+  }
   return { values, star };
 }
 
@@ -118,41 +133,46 @@ const DESCRIPTORS: Readonly<Record<string, string>> = {
 
 const EVERY = "@every ";
 
-/** Parses a schedule; `zone` applies when the schedule names none. Throws ScheduleError. */
-export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
-  if (text === "") throw new ScheduleError("empty spec string");
-  let spec = text;
-  let location = zone;
-  if (/^(?:CRON_)?TZ=/.test(text)) {
-    const space = text.indexOf(" ");
-    // If nothing follows the time zone, upstream panics and reports the panic as this error.
-    if (space < 0) throw new ScheduleError("invalid schedule format: runtime error: slice bounds out of range [:-1]");
-    const name = text.slice(text.indexOf("=") + 1, space);
-    try {
-      location = loadLocation(name);
-    } catch (error) {
-      throw error instanceof ZoneError ? new ScheduleError(`provided bad location ${name}: ${error.message}`) : error;
-    }
-    spec = text.slice(space).trim();
+/** Splits off the `TZ=` or `CRON_TZ=` prefix of a schedule, and loads its time zone. */
+function splitTimeZone(text: string, defaultZone: TimeZone): { location: TimeZone; spec: string } {
+  if (!/^(?:CRON_)?TZ=/.test(text)) return { location: defaultZone, spec: text };
+  const space = text.indexOf(" ");
+  // If nothing follows the time zone, upstream panics and reports the panic as this error.
+  if (space < 0) throw new ScheduleError("invalid schedule format: runtime error: slice bounds out of range [:-1]");
+  const name = text.slice(text.indexOf("=") + 1, space);
+  try {
+    return { location: loadLocation(name), spec: text.slice(space).trim() };
+  } catch (error) {
+    throw error instanceof ZoneError ? new ScheduleError(`provided bad location ${name}: ${error.message}`) : error;
   }
-  if (spec.startsWith(EVERY)) return parseEvery(spec);
-  if (spec.startsWith("@")) {
-    const fields = Object.hasOwn(DESCRIPTORS, spec) ? DESCRIPTORS[spec] : undefined;
-    if (fields === undefined) throw new ScheduleError(`unrecognized descriptor: ${spec}`);
-    spec = fields;
-  }
+}
+
+function expandDescriptor(descriptor: string): string {
+  if (!Object.hasOwn(DESCRIPTORS, descriptor)) throw new ScheduleError(`unrecognized descriptor: ${descriptor}`);
+  return DESCRIPTORS[descriptor];
+}
+
+function parseFields(spec: string): CronFields {
   const fieldTexts = spec.split(/\s+/).filter((field) => field !== "");
   if (fieldTexts.length !== 5)
     throw new ScheduleError(`expected exactly 5 fields, found ${fieldTexts.length}: [${fieldTexts.join(" ")}]`);
   const [minute = "", hour = "", day = "", month = "", weekday = ""] = fieldTexts;
-  const fields: CronFields = {
+  return {
     minute: parseField(minute, MINUTES),
     hour: parseField(hour, HOURS),
     day: parseField(day, DAYS),
     month: parseField(month, MONTHS),
     weekday: parseField(weekday, WEEKDAYS),
   };
-  return { next: (at) => nextFireTime(fields, location, at) };
+}
+
+/** Parses a schedule; `zone` applies when the schedule names none. Throws ScheduleError. */
+export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
+  if (text === "") throw new ScheduleError("empty spec string");
+  const { location, spec } = splitTimeZone(text, zone);
+  if (spec.startsWith(EVERY)) return parseEvery(spec);
+  const fields = parseFields(spec.startsWith("@") ? expandDescriptor(spec) : spec);
+  return { next: (at) => new FireTimeSearch(fields, location, at).run() };
 }
 
 /**
@@ -185,60 +205,115 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
   return day.star || weekday.star ? matchesDay && matchesWeekday : matchesDay || matchesWeekday;
 }
 
+const MAX_SEARCH_YEARS = 5;
+
+/** How the search in one field ended: at a matching value, or by wrapping around to the field's first value. */
+type CronFieldOutcome = "matched" | "wrapped";
+
 /**
  * Finds the next matching time by advancing one field at a time, largest first. This is upstream's algorithm, so
- * daylight saving changes have the same effect. `localTime` returns a Date whose UTC fields hold the local time.
+ * daylight saving changes have the same effect.
  */
-function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number | undefined {
-  const localTime = (at: number): Date => new Date(at + zone.offset(at));
-  // Start at the next whole second.
-  let candidate = Math.floor(from / 1000) * 1000 + 1000;
-  // The first time a field advances, all smaller fields are reset.
-  let hasAdvanced = false;
-  const lastYear = localTime(candidate).getUTCFullYear() + 5;
-  // When a field wraps around, a larger field has changed, so the search restarts with the month.
-  search: for (;;) {
-    let local = localTime(candidate);
-    if (local.getUTCFullYear() > lastYear) return undefined;
-    while (!fields.month.values.has(local.getUTCMonth() + 1)) {
-      if (!hasAdvanced) candidate = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth(), 1));
-      hasAdvanced = true;
-      local = localTime(candidate);
-      candidate = fromLocal(
-        zone,
-        Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1, local.getUTCDate()) + (local.getTime() % DAY),
+class FireTimeSearch {
+  /** The time that is being tried, in milliseconds since the epoch. */
+  private candidate = 0;
+  /** A Date whose UTC fields hold the candidate's local time. */
+  private local = new Date(0);
+  /** The first time a field advances, all smaller fields are reset. */
+  private hasAdvanced = false;
+
+  constructor(
+    private readonly fields: CronFields,
+    private readonly zone: TimeZone,
+    from: number,
+  ) {
+    // Start at the next whole second.
+    this.moveTo(Math.floor(from / 1000) * 1000 + 1000);
+  }
+
+  run(): number | undefined {
+    const lastYear = this.local.getUTCFullYear() + MAX_SEARCH_YEARS;
+    for (;;) {
+      if (this.local.getUTCFullYear() > lastYear) return undefined;
+      // When a field wraps around, a larger field has changed, so the search restarts with the month.
+      if (this.seekMonth() === "wrapped") continue;
+      if (this.seekDay() === "wrapped") continue;
+      if (this.seekHour() === "wrapped") continue;
+      if (this.seekMinute() === "wrapped") continue;
+      if (this.seekSecond() === "matched") return this.candidate;
+    }
+  }
+
+  private moveTo(at: number): void {
+    this.candidate = at;
+    this.local = new Date(at + this.zone.offset(at));
+  }
+
+  private moveToLocal(localMs: number): void {
+    this.moveTo(fromLocal(this.zone, localMs));
+  }
+
+  private roundLocalDownTo(unitMs: number): void {
+    const localMs = this.local.getTime();
+    this.moveToLocal(localMs - (localMs % unitMs));
+  }
+
+  private seekMonth(): CronFieldOutcome {
+    while (!this.fields.month.values.has(this.local.getUTCMonth() + 1)) {
+      if (!this.hasAdvanced) this.moveToLocal(Date.UTC(this.local.getUTCFullYear(), this.local.getUTCMonth(), 1));
+      this.hasAdvanced = true;
+      const dayInNextMonth = Date.UTC(
+        this.local.getUTCFullYear(),
+        this.local.getUTCMonth() + 1,
+        this.local.getUTCDate(),
       );
-      local = localTime(candidate);
-      if (local.getUTCMonth() === 0) continue search;
+      const timeOfDay = this.local.getTime() % DAY;
+      this.moveToLocal(dayInNextMonth + timeOfDay);
+      if (this.local.getUTCMonth() === 0) return "wrapped";
     }
-    while (!dayMatches(fields, local)) {
-      if (!hasAdvanced) candidate = fromLocal(zone, local.getTime() - (local.getTime() % DAY));
-      hasAdvanced = true;
-      candidate = fromLocal(zone, localTime(candidate).getTime() + DAY);
+    return "matched";
+  }
+
+  private seekDay(): CronFieldOutcome {
+    while (!dayMatches(this.fields, this.local)) {
+      if (!this.hasAdvanced) this.roundLocalDownTo(DAY);
+      this.hasAdvanced = true;
+      this.moveToLocal(this.local.getTime() + DAY);
       // Correct the hour on days when a daylight saving change skips midnight.
-      const hour = localTime(candidate).getUTCHours();
-      if (hour !== 0) candidate += hour > 12 ? (24 - hour) * HOUR : -hour * HOUR;
-      local = localTime(candidate);
-      if (local.getUTCDate() === 1) continue search;
+      const hour = this.local.getUTCHours();
+      const hoursToNearestMidnight = hour > 12 ? 24 - hour : -hour;
+      if (hour !== 0) this.moveTo(this.candidate + hoursToNearestMidnight * HOUR);
+      if (this.local.getUTCDate() === 1) return "wrapped";
     }
-    while (!fields.hour.values.has(local.getUTCHours())) {
-      if (!hasAdvanced) candidate = fromLocal(zone, local.getTime() - (local.getTime() % HOUR));
-      hasAdvanced = true;
-      candidate += HOUR;
-      local = localTime(candidate);
-      if (local.getUTCHours() === 0) continue search;
+    return "matched";
+  }
+
+  private seekHour(): CronFieldOutcome {
+    while (!this.fields.hour.values.has(this.local.getUTCHours())) {
+      if (!this.hasAdvanced) this.roundLocalDownTo(HOUR);
+      this.hasAdvanced = true;
+      this.moveTo(this.candidate + HOUR);
+      if (this.local.getUTCHours() === 0) return "wrapped";
     }
-    while (!fields.minute.values.has(local.getUTCMinutes())) {
-      if (!hasAdvanced) candidate -= candidate % MINUTE;
-      hasAdvanced = true;
-      candidate += MINUTE;
-      local = localTime(candidate);
-      if (local.getUTCMinutes() === 0) continue search;
+    return "matched";
+  }
+
+  private seekMinute(): CronFieldOutcome {
+    while (!this.fields.minute.values.has(this.local.getUTCMinutes())) {
+      if (!this.hasAdvanced) this.moveTo(this.candidate - (this.candidate % MINUTE));
+      this.hasAdvanced = true;
+      this.moveTo(this.candidate + MINUTE);
+      if (this.local.getUTCMinutes() === 0) return "wrapped";
     }
-    // Schedules have no seconds field, so they always fire at second 0.
-    const second = local.getUTCSeconds();
-    if (second === 0) return candidate;
-    hasAdvanced = true;
-    candidate += (60 - second) * 1000;
+    return "matched";
+  }
+
+  /** Schedules have no seconds field, so they always fire at second 0. */
+  private seekSecond(): CronFieldOutcome {
+    const second = this.local.getUTCSeconds();
+    if (second === 0) return "matched";
+    this.hasAdvanced = true;
+    this.moveTo(this.candidate + (60 - second) * 1000);
+    return "wrapped";
   }
 }

@@ -37,6 +37,25 @@ const STATUSES = ["False", "True", "Unknown"];
 /** Lists the valid values for an error message. The format is that of upstream's %q: in brackets, without commas. */
 const validValues = (values: readonly string[]): string => `valid values: [${values.map(quote).join(" ")}]`;
 
+function validateExitCodeValues(codes: PodFailurePolicyOnExitCodesRequirement, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  const values = codes.values ?? [];
+  if (values.length === 0) errors.push(invalid(`${path}.values`, codes.values, "at least one value is required"));
+  else if (values.length > MAX_EXIT_CODES) errors.push(tooMany(`${path}.values`, values.length, MAX_EXIT_CODES));
+
+  const seen = new Set<number>();
+  for (const [i, value] of values.entries()) {
+    if (codes.operator === "In" && value === 0)
+      errors.push(invalid(`${path}.values[${i}]`, value, "must not be 0 for the In operator"));
+    if (seen.has(value)) errors.push(duplicate(`${path}.values[${i}]`, value));
+    seen.add(value);
+  }
+
+  const isOutOfOrder = values.some((value, i) => i > 0 && values[i - 1] > value);
+  if (isOutOfOrder) errors.push(invalid(`${path}.values`, values, "must be ordered"));
+  return errors;
+}
+
 function validateOnExitCodes(
   codes: PodFailurePolicyOnExitCodesRequirement,
   path: string,
@@ -54,20 +73,7 @@ function validateOnExitCodes(
         "must be one of the container or initContainer names in the pod template",
       ),
     );
-  const values = codes.values ?? [];
-  if (values.length === 0) errors.push(invalid(`${path}.values`, codes.values, "at least one value is required"));
-  else if (values.length > MAX_EXIT_CODES) errors.push(tooMany(`${path}.values`, values.length, MAX_EXIT_CODES));
-  const seen = new Set<number>();
-  let ordered = true;
-  for (const [i, value] of values.entries()) {
-    if (codes.operator === "In" && value === 0)
-      errors.push(invalid(`${path}.values[${i}]`, value, "must not be 0 for the In operator"));
-    if (seen.has(value)) errors.push(duplicate(`${path}.values[${i}]`, value));
-    seen.add(value);
-    if (i > 0 && values[i - 1] > value) ordered = false;
-  }
-  if (!ordered) errors.push(invalid(`${path}.values`, values, "must be ordered"));
-  return errors;
+  return [...errors, ...validateExitCodeValues(codes, path)];
 }
 
 function validateOnPodConditions(
@@ -85,18 +91,21 @@ function validateOnPodConditions(
   return errors;
 }
 
+function validateAction({ action }: PodFailurePolicyRule, spec: JobSpec, path: string): FieldError[] {
+  if (!action) return [required(path, validValues(ACTIONS))];
+  if (!ACTIONS.includes(action)) return [notSupported(path, action, ACTIONS)];
+  if (action === "FailIndex" && spec.backoffLimitPerIndex === undefined)
+    return [invalid(path, typed(action), "requires the backoffLimitPerIndex to be set")];
+  return [];
+}
+
 function validateFailureRule(
   rule: PodFailurePolicyRule,
   spec: JobSpec,
   path: string,
   containers: ReadonlySet<string>,
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  if (!rule.action) errors.push(required(`${path}.action`, validValues(ACTIONS)));
-  else if (rule.action === "FailIndex") {
-    if (spec.backoffLimitPerIndex === undefined)
-      errors.push(invalid(`${path}.action`, typed(rule.action), "requires the backoffLimitPerIndex to be set"));
-  } else if (!ACTIONS.includes(rule.action)) errors.push(notSupported(`${path}.action`, rule.action, ACTIONS));
+  const errors = validateAction(rule, spec, `${path}.action`);
   const conditions = rule.onPodConditions ?? [];
   if (rule.onExitCodes) errors.push(...validateOnExitCodes(rule.onExitCodes, `${path}.onExitCodes`, containers));
   if (conditions.length > 0) errors.push(...validateOnPodConditions(conditions, `${path}.onPodConditions`));
@@ -127,37 +136,49 @@ export function validatePodReplacementPolicy(spec: JobSpec, path: string): Field
   return supported.includes(policy) ? [] : [notSupported(path, policy, supported)];
 }
 
+/** `indexCount` is the number of indexes in the rule's `succeededIndexes`, or undefined if that field is not set. */
+function validateSucceededCount(
+  count: number,
+  completions: number,
+  indexCount: number | undefined,
+  fieldPath: string,
+): FieldError[] {
+  const errors = validateNonnegative(count, fieldPath);
+  if (count > completions)
+    errors.push(
+      invalid(fieldPath, count, `must be less than or equal to ${completions} (the number of specified completions)`),
+    );
+  if (indexCount !== undefined && count > indexCount)
+    errors.push(
+      invalid(
+        fieldPath,
+        count,
+        `must be less than or equal to ${indexCount} (the number of indexes in the specified succeededIndexes field)`,
+      ),
+    );
+  return errors;
+}
+
 function validateSuccessRule(rule: SuccessPolicyRule, completions: number, path: string): FieldError[] {
   const { succeededCount: count, succeededIndexes: indexes } = rule;
   const errors: FieldError[] = [];
   if (count === undefined && indexes === undefined)
     errors.push(required(path, "at least one of succeededCount or succeededIndexes must be specified"));
-  let total = 0;
+
+  let indexCount: number | undefined;
   if (indexes !== undefined) {
     if (indexes.length > MAX_INDEXES_LENGTH) errors.push(tooLong(`${path}.succeededIndexes`, MAX_INDEXES_LENGTH));
     try {
-      total = countIndexes(indexes, completions);
+      indexCount = countIndexes(indexes, completions);
     } catch (error) {
       if (!(error instanceof IndexesError)) throw error;
       errors.push(invalid(`${path}.succeededIndexes`, indexes, `error parsing succeededIndexes: ${error.message}`));
+      indexCount = 0;
     }
   }
-  if (count !== undefined) {
-    const fieldPath = `${path}.succeededCount`;
-    errors.push(...validateNonnegative(count, fieldPath));
-    if (count > completions)
-      errors.push(
-        invalid(fieldPath, count, `must be less than or equal to ${completions} (the number of specified completions)`),
-      );
-    if (indexes !== undefined && count > total)
-      errors.push(
-        invalid(
-          fieldPath,
-          count,
-          `must be less than or equal to ${total} (the number of indexes in the specified succeededIndexes field)`,
-        ),
-      );
-  }
+
+  if (count !== undefined)
+    errors.push(...validateSucceededCount(count, completions, indexCount, `${path}.succeededCount`));
   return errors;
 }
 

@@ -34,6 +34,11 @@ import type { VolumesByName } from "./volumes.js";
 
 const PULL_POLICIES = ["Always", "IfNotPresent", "Never"];
 const RESTART_POLICIES = ["Always", "Never", "OnFailure"];
+const RESTART_ACTIONS = ["Restart", "RestartAllContainers"];
+const EXIT_CODE_OPERATORS = ["In", "NotIn"];
+const MAX_RESTART_RULES = 20;
+const MAX_EXIT_CODES = 255;
+const NO_ERRORS: readonly FieldError[] = [];
 
 /** The parts of a pod that the validation of its containers needs. */
 export interface ContainerContext {
@@ -44,21 +49,25 @@ export interface ContainerContext {
   readonly options: PodValidationOptions;
 }
 
+/** Validates a port name, and adds it to `usedNames` if it is valid. */
+function validatePortName(name: string, usedNames: Set<string>, path: string): FieldError[] {
+  const messages = isValidPortName(name);
+  if (messages.length > 0) return messages.map((text) => invalid(path, name, text));
+  if (usedNames.has(name)) return [duplicate(path, name)];
+  usedNames.add(name);
+  return [];
+}
+
 function validateContainerPorts(ports: readonly ContainerPort[] | undefined, path: string): FieldError[] {
   const names = new Set<string>();
   return (ports ?? []).flatMap((port, i) => {
     const itemPath = `${path}[${i}]`;
-    const errors: FieldError[] = [];
-    if (port.name) {
-      const messages = isValidPortName(port.name);
-      if (messages.length > 0) for (const text of messages) errors.push(invalid(`${itemPath}.name`, port.name, text));
-      else if (names.has(port.name)) errors.push(duplicate(`${itemPath}.name`, port.name));
-      else names.add(port.name);
-    }
+    const errors = port.name ? validatePortName(port.name, names, `${itemPath}.name`) : [];
     errors.push(...validateRequired(port.containerPort, isValidPortNum, `${itemPath}.containerPort`));
-    if (port.hostPort)
+    if (port.hostPort) {
       for (const text of isValidPortNum(port.hostPort))
         errors.push(invalid(`${itemPath}.hostPort`, port.hostPort, text));
+    }
     errors.push(...validateOneOf(port.protocol, PROTOCOLS, `${itemPath}.protocol`));
     return errors;
   });
@@ -68,13 +77,14 @@ function validateContainerPorts(ports: readonly ContainerPort[] | undefined, pat
 function hostPortConflicts(containers: readonly Container[], path: string): FieldError[] {
   const seen = new Set<string>();
   const errors: FieldError[] = [];
-  for (const [i, container] of containers.entries())
+  for (const [i, container] of containers.entries()) {
     for (const [j, port] of container.ports?.entries() ?? []) {
       if (!port.hostPort) continue;
       const key = `${port.protocol ?? ""}/${port.hostIP ?? ""}/${port.hostPort}`;
       if (seen.has(key)) errors.push(duplicate(`${path}[${i}].ports[${j}].hostPort`, key));
       seen.add(key);
     }
+  }
   return errors;
 }
 
@@ -101,6 +111,19 @@ function validateResizePolicy(
   });
 }
 
+function validateRestartRule(rule: ContainerRestartRule, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  const action = rule.action ?? "";
+  if (!RESTART_ACTIONS.includes(action)) errors.push(notSupported(`${path}.action`, action, RESTART_ACTIONS));
+  if (!rule.exitCodes) return [...errors, required(`${path}.exitCodes`, "must be specified")];
+
+  const { operator = "", values = [] } = rule.exitCodes;
+  if (!EXIT_CODE_OPERATORS.includes(operator))
+    errors.push(notSupported(`${path}.exitCodes.operator`, operator, EXIT_CODE_OPERATORS));
+  if (values.length > MAX_EXIT_CODES) errors.push(tooMany(`${path}.exitCodes.values`, values.length, MAX_EXIT_CODES));
+  return errors;
+}
+
 function validateRestartRules(
   policy: string | undefined,
   rules: readonly ContainerRestartRule[] | undefined,
@@ -112,21 +135,12 @@ function validateRestartRules(
     errors.push(required(`${path}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
   } else if (!RESTART_POLICIES.includes(policy))
     errors.push(notSupported(`${path}.restartPolicy`, policy, RESTART_POLICIES));
-  if (rules && rules.length > 20) errors.push(tooMany(`${path}.restartPolicyRules`, rules.length, 20));
-  for (const [i, rule] of (rules ?? []).entries()) {
-    const itemPath = `${path}.restartPolicyRules[${i}]`;
-    const actions = ["Restart", "RestartAllContainers"];
-    if (!actions.includes(rule.action ?? ""))
-      errors.push(notSupported(`${itemPath}.action`, rule.action ?? "", actions));
-    if (!rule.exitCodes) {
-      errors.push(required(`${itemPath}.exitCodes`, "must be specified"));
-      continue;
-    }
-    const { operator = "", values = [] } = rule.exitCodes;
-    if (!["In", "NotIn"].includes(operator))
-      errors.push(notSupported(`${itemPath}.exitCodes.operator`, operator, ["In", "NotIn"]));
-    if (values.length > 255) errors.push(tooMany(`${itemPath}.exitCodes.values`, values.length, 255));
-  }
+  if (!rules) return errors;
+
+  if (rules.length > MAX_RESTART_RULES)
+    errors.push(tooMany(`${path}.restartPolicyRules`, rules.length, MAX_RESTART_RULES));
+  for (const [i, rule] of rules.entries())
+    appendAll(errors, validateRestartRule(rule, `${path}.restartPolicyRules[${i}]`));
   return errors;
 }
 
@@ -139,6 +153,7 @@ function validateContainerCommon(container: Container, path: string, ctx: Contai
   if (messagePolicy === "") errors.push(required(`${path}.terminationMessagePolicy`));
   else if (messagePolicy !== "File" && messagePolicy !== "FallbackToLogsOnError")
     errors.push(notSupported(`${path}.terminationMessagePolicy`, messagePolicy, ["File", "FallbackToLogsOnError"]));
+
   // Skip unset fields for speed, because a pod may have thousands of containers.
   if (container.ports) appendAll(errors, validateContainerPorts(container.ports, `${path}.ports`));
   if (container.env) appendAll(errors, validateEnv(container.env, `${path}.env`));
@@ -179,7 +194,6 @@ function validateProbes(container: Container, path: string): readonly FieldError
     ...validateProbe("startupProbe", container.startupProbe, path),
   ];
 }
-const NO_ERRORS: readonly FieldError[] = [];
 
 export function validateContainers(path: string, ctx: ContainerContext): FieldError[] {
   const containers = ctx.spec.containers ?? [];
@@ -202,6 +216,40 @@ export function validateContainers(path: string, ctx: ContainerContext): FieldEr
   return [...errors, ...hostPortConflicts(containers, path)];
 }
 
+/** Unlike those of a regular container, the rules are not validated if the restart policy is missing. */
+function validateInitRestartRules({ restartPolicy, restartPolicyRules }: Container, path: string): FieldError[] {
+  if (restartPolicy !== undefined) return validateRestartRules(restartPolicy, restartPolicyRules, path);
+  if (!restartPolicyRules?.length) return [];
+  return [required(`${path}.restartPolicy`, "must specify restartPolicy when restart rules are used")];
+}
+
+const validateSidecarFields = (container: Container, itemPath: string, ctx: ContainerContext): FieldError[] => [
+  ...validateLifecycle(container.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${itemPath}.lifecycle`),
+  ...validateProbes(container, itemPath),
+];
+
+/** Rejects the settings that an init container may have only if it is a sidecar. */
+function forbidSidecarFields(container: Container, itemPath: string, ctx: ContainerContext): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const field of ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] as const) {
+    if (container[field])
+      errors.push(forbidden(`${itemPath}.${field}`, "may not be set for init containers without restartPolicy=Always"));
+  }
+  if (ctx.options.allowExistingRestartContainerForNonSidecarInitContainer) return errors;
+
+  for (const [j, policy] of (container.resizePolicy ?? []).entries()) {
+    if (policy.restartPolicy === "RestartContainer")
+      errors.push(
+        invalid(
+          `${itemPath}.resizePolicy[${j}].restartPolicy`,
+          typed(policy.restartPolicy),
+          "must not be set to 'RestartContainer' for non-sidecar initContainers",
+        ),
+      );
+  }
+  return errors;
+}
+
 export function validateInitContainers(path: string, ctx: ContainerContext): FieldError[] {
   if (!ctx.spec.initContainers?.length) return [];
   const names = new Set((ctx.spec.containers ?? []).map((container) => container.name ?? ""));
@@ -209,38 +257,14 @@ export function validateInitContainers(path: string, ctx: ContainerContext): Fie
   for (const [i, container] of ctx.spec.initContainers.entries()) {
     const itemPath = `${path}[${i}]`;
     errors.push(...validateContainerCommon(container, itemPath, ctx));
-    // Without a restart policy the rules are not validated.
-    if (container.restartPolicy !== undefined)
-      errors.push(...validateRestartRules(container.restartPolicy, container.restartPolicyRules, itemPath));
-    else if (container.restartPolicyRules?.length)
-      errors.push(required(`${itemPath}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
+    errors.push(...validateInitRestartRules(container, itemPath));
     if (names.has(container.name ?? "")) errors.push(duplicate(`${itemPath}.name`, container.name ?? ""));
     else if (container.name) names.add(container.name);
     // Init containers run one after another, so only ports within the same container can conflict. Each container is
     // checked as a list of one, so the error path always has index 0.
     errors.push(...hostPortConflicts([container], path));
-    if (isSidecar(container))
-      errors.push(
-        ...validateLifecycle(container.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${itemPath}.lifecycle`),
-        ...validateProbes(container, itemPath),
-      );
-    else {
-      for (const field of ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] as const)
-        if (container[field])
-          errors.push(
-            forbidden(`${itemPath}.${field}`, "may not be set for init containers without restartPolicy=Always"),
-          );
-      if (!ctx.options.allowExistingRestartContainerForNonSidecarInitContainer)
-        for (const [j, policy] of (container.resizePolicy ?? []).entries())
-          if (policy.restartPolicy === "RestartContainer")
-            errors.push(
-              invalid(
-                `${itemPath}.resizePolicy[${j}].restartPolicy`,
-                typed(policy.restartPolicy),
-                "must not be set to 'RestartContainer' for non-sidecar initContainers",
-              ),
-            );
-    }
+    if (isSidecar(container)) appendAll(errors, validateSidecarFields(container, itemPath, ctx));
+    else appendAll(errors, forbidSidecarFields(container, itemPath, ctx));
   }
   return errors;
 }
@@ -266,6 +290,15 @@ function isSet(container: EphemeralContainer, field: (typeof NOT_FOR_EPHEMERAL)[
   return true;
 }
 
+function forbidNonEphemeralFields(container: EphemeralContainer, itemPath: string): FieldError[] {
+  const fields: string[] = NOT_FOR_EPHEMERAL.filter((field) => isSet(container, field));
+  for (const [i, mount] of (container.volumeMounts ?? []).entries()) {
+    if (mount.subPath) fields.push(`volumeMounts[${i}].subPath`);
+    if (mount.subPathExpr) fields.push(`volumeMounts[${i}].subPathExpr`);
+  }
+  return fields.map((field) => forbidden(`${itemPath}.${field}`, "cannot be set for an Ephemeral Container"));
+}
+
 export function validateEphemeralContainers(path: string, ctx: ContainerContext): FieldError[] {
   if (!ctx.spec.ephemeralContainers?.length) return [];
   const targetableNames = new Set(
@@ -280,13 +313,7 @@ export function validateEphemeralContainers(path: string, ctx: ContainerContext)
     names.add(container.name ?? "");
     if (container.targetContainerName && !targetableNames.has(container.targetContainerName))
       errors.push(notFound(`${itemPath}.targetContainerName`, container.targetContainerName));
-    for (const field of NOT_FOR_EPHEMERAL)
-      if (isSet(container, field))
-        errors.push(forbidden(`${itemPath}.${field}`, "cannot be set for an Ephemeral Container"));
-    for (const [j, mount] of (container.volumeMounts ?? []).entries())
-      for (const field of ["subPath", "subPathExpr"] as const)
-        if (mount[field])
-          errors.push(forbidden(`${itemPath}.volumeMounts[${j}].${field}`, "cannot be set for an Ephemeral Container"));
+    appendAll(errors, forbidNonEphemeralFields(container, itemPath));
   }
   return errors;
 }

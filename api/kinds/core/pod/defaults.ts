@@ -8,12 +8,14 @@ import { emptyStruct } from "../../object.js";
 import type { Features, Release } from "../../releases/types.js";
 import type {
   Container,
+  DownwardAPIVolumeFile,
   EnvVar,
   HTTPGetAction,
   Pod,
   PodSpec,
   PodTemplateSpec,
   Probe,
+  ProjectedVolumeSource,
   Volume,
 } from "../../schema/api/core.v1.js";
 import { imageTag } from "./image.js";
@@ -22,6 +24,8 @@ import { isHugePageName, isOvercommitAllowed, roundAmounts } from "./resources.j
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 type MutableAmounts = Record<string, string>;
+
+const DEFAULT_FILE_MODE = 0o644;
 
 const defaultRequirements = (requirements: { limits?: unknown; requests?: unknown } | undefined | null): void => {
   roundAmounts(requirements?.limits as MutableAmounts);
@@ -69,7 +73,10 @@ function defaultContainer(container: Mutable<Container>): void {
 }
 
 function hasSource(volume: Volume): boolean {
-  for (const key in volume) if (key !== "name" && (volume[key as keyof Volume] ?? undefined) !== undefined) return true;
+  for (const key in volume) {
+    const value = volume[key as keyof Volume];
+    if (key !== "name" && value !== undefined && value !== null) return true;
+  }
   return false;
 }
 
@@ -94,20 +101,33 @@ export function defaultSharedSources({ hostPath, iscsi, rbd, azureDisk, scaleIO 
   }
 }
 
+function defaultDownwardApiItems(items: readonly DownwardAPIVolumeFile[] | undefined): void {
+  for (const item of items ?? []) {
+    if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
+  }
+}
+
+function defaultProjectedVolume(projected: ProjectedVolumeSource): void {
+  projected.defaultMode ??= DEFAULT_FILE_MODE;
+  for (const source of projected.sources ?? []) {
+    defaultDownwardApiItems(source.downwardAPI?.items);
+    if (source.serviceAccountToken) source.serviceAccountToken.expirationSeconds ??= 3600;
+  }
+}
+
 /** Applies a volume's defaults. A volume without a source becomes an emptyDir. */
 function defaultVolume(volume: Mutable<Volume>): void {
   if (!hasSource(volume)) volume.emptyDir = {};
   defaultSharedSources(volume);
   if (volume.image) volume.image.pullPolicy ||= defaultPullPolicyFor(volume.image.reference);
-  if (volume.secret) volume.secret.defaultMode ??= 0o644;
-  if (volume.downwardAPI) volume.downwardAPI.defaultMode ??= 0o644;
-  for (const item of volume.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
-  if (volume.configMap) volume.configMap.defaultMode ??= 0o644;
-  if (volume.projected) volume.projected.defaultMode ??= 0o644;
-  for (const source of volume.projected?.sources ?? []) {
-    for (const item of source.downwardAPI?.items ?? []) if (item.fieldRef) item.fieldRef.apiVersion ||= "v1";
-    if (source.serviceAccountToken) source.serviceAccountToken.expirationSeconds ??= 3600;
+  if (volume.secret) volume.secret.defaultMode ??= DEFAULT_FILE_MODE;
+  if (volume.downwardAPI) {
+    volume.downwardAPI.defaultMode ??= DEFAULT_FILE_MODE;
+    defaultDownwardApiItems(volume.downwardAPI.items);
   }
+  if (volume.configMap) volume.configMap.defaultMode ??= DEFAULT_FILE_MODE;
+  if (volume.projected) defaultProjectedVolume(volume.projected);
+
   const template = volume.ephemeral?.volumeClaimTemplate;
   if (template) {
     template.spec ??= emptyStruct();
@@ -124,9 +144,12 @@ function defaultPodSpec(spec: Mutable<PodSpec>): void {
   spec.securityContext ??= {};
   spec.terminationGracePeriodSeconds ??= 30;
   spec.schedulerName ||= "default-scheduler";
+
+  // `serviceAccount` is the deprecated name of `serviceAccountName`, which takes precedence.
   if (!spec.serviceAccountName && spec.serviceAccount) spec.serviceAccountName = spec.serviceAccount;
   if (spec.serviceAccountName) spec.serviceAccount = spec.serviceAccountName;
   else delete spec.serviceAccount;
+
   for (const volume of spec.volumes ?? []) defaultVolume(volume);
   for (const container of spec.initContainers ?? []) defaultContainer(container);
   for (const container of spec.containers ?? []) defaultContainer(container);
@@ -142,7 +165,8 @@ const INIT_CONTAINER_ANNOTATIONS = ["init-containers", "init-container-statuses"
 ]);
 
 export function dropInitContainerAnnotations(annotations: Record<string, string> | undefined): void {
-  for (const key of INIT_CONTAINER_ANNOTATIONS) if (annotations) delete annotations[key];
+  if (!annotations) return;
+  for (const key of INIT_CONTAINER_ANNOTATIONS) delete annotations[key];
 }
 
 /** Defaults a workload's pod template. A missing spec is created, because it is not a pointer in Go. */
@@ -160,6 +184,40 @@ function defaultRequestsToLimits(container: Container): void {
   for (const [name, value] of Object.entries(limits)) container.resources.requests[name] ??= value;
 }
 
+const isEmpty = (list: object | undefined): boolean => Object.keys(list ?? {}).length === 0;
+const isPodLevelResource = (name: string): boolean => name === "cpu" || name === "memory" || isHugePageName(name);
+
+/** Returns the pod-level limits. Huge pages default to the containers' sum, unless the pod has a request for them. */
+function limitsWithHugePages(spec: PodSpec): MutableAmounts {
+  const limits = { ...spec.resources?.limits };
+  for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits"))) {
+    if (isHugePageName(name) && spec.resources?.requests?.[name] === undefined) limits[name] ??= sum;
+  }
+  return limits;
+}
+
+/** Returns the pod-level requests. They default to the containers' sum (CPU and memory only), and then to `limits`. */
+function requestsWithDefaults(spec: PodSpec, limits: MutableAmounts): MutableAmounts {
+  const requests = { ...spec.resources?.requests };
+  for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests"))) {
+    if (isPodLevelResource(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
+  }
+  for (const [name, limit] of Object.entries(limits)) {
+    if (isPodLevelResource(name)) requests[name] ??= limit;
+  }
+  return requests;
+}
+
+/** If every container has a limit, defaults the pod's limit to their sum, or to its request if that is larger. */
+function defaultLimitsFromContainers(limits: MutableAmounts, requests: MutableAmounts, spec: PodSpec): void {
+  const containers = [spec.containers, spec.initContainers, spec.ephemeralContainers].flatMap((list) => list ?? []);
+  for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits"))) {
+    if (!isPodLevelResource(name) || !(name in requests)) continue;
+    if (containers.some(({ resources }) => resources?.limits?.[name] === undefined)) continue;
+    limits[name] ??= compareQuantity(requests[name], sum) > 0 ? requests[name] : sum;
+  }
+}
+
 /**
  * Computes missing pod-level requests and limits from those of the containers. Source: defaultHugePagePodLimits,
  * defaultPodRequests, DefaultPodLevelResources.
@@ -169,32 +227,24 @@ export function defaultPodLevelResources(spec: PodSpec, features: Features): voi
   // Copy before writing, because during a resize this object may be shared with the stored pod.
   const requirements = { ...spec.resources };
   spec.resources = requirements;
-  const isEmpty = (list: object | undefined): boolean => Object.keys(list ?? {}).length === 0;
   if (isEmpty(requirements.limits) && isEmpty(requirements.requests)) return;
-  // Huge page limits default to the containers' sum, unless the pod has a request for them.
-  const limits = { ...requirements.limits };
-  for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
-    if (isHugePageName(name) && requirements.requests?.[name] === undefined) limits[name] ??= sum;
+
+  const limits = limitsWithHugePages(spec);
   if (!isEmpty(limits)) requirements.limits = limits;
   if (isEmpty(requirements.limits) && !features.PodLevelResourcesFixDefaulting) return;
-  const isPodLevelResource = (name: string): boolean => name === "cpu" || name === "memory" || isHugePageName(name);
-  // Requests default to the containers' sum (CPU and memory only), and then to the pod's limit.
-  const requests = { ...requirements.requests };
-  for (const [name, sum] of Object.entries(aggregateContainers(spec, "requests")))
-    if (isPodLevelResource(name) && isOvercommitAllowed(name)) requests[name] ??= sum;
-  for (const [name, limit] of Object.entries(limits)) if (isPodLevelResource(name)) requests[name] ??= limit;
+
+  const requests = requestsWithDefaults(spec, limits);
   if (!isEmpty(requests)) requirements.requests = requests;
   if (!features.PodLevelResourcesFixDefaulting) return;
-  // If every container has a limit, the pod's limit defaults to their sum, or to its request if that is larger.
-  const containers = [spec.containers, spec.initContainers, spec.ephemeralContainers].flatMap((list) => list ?? []);
-  for (const [name, sum] of Object.entries(aggregateContainers(spec, "limits")))
-    if (
-      isPodLevelResource(name) &&
-      name in requests &&
-      containers.every(({ resources }) => resources?.limits?.[name] !== undefined)
-    )
-      limits[name] ??= compareQuantity(requests[name], sum) > 0 ? requests[name] : sum;
+
+  defaultLimitsFromContainers(limits, requests, spec);
   if (!isEmpty(limits)) requirements.limits = limits;
+}
+
+function defaultHostNetworkPorts(containers: readonly Container[]): void {
+  for (const container of containers) {
+    for (const port of container.ports ?? []) port.hostPort ||= port.containerPort;
+  }
 }
 
 /**
@@ -204,14 +254,13 @@ export function defaultPodLevelResources(spec: PodSpec, features: Features): voi
 export function defaultPod(pod: Pod, { features }: Release): void {
   pod.spec ??= { containers: [] };
   const spec = pod.spec;
-  for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])])
-    defaultRequestsToLimits(container);
+  const containers = [...(spec.containers ?? []), ...(spec.initContainers ?? [])];
+  for (const container of containers) defaultRequestsToLimits(container);
   // If this feature gate is enabled, these defaults are applied later instead, after admission.
   if (!features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
   spec.enableServiceLinks ??= true;
-  if (spec.hostNetwork)
-    for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])])
-      for (const port of container.ports ?? []) port.hostPort ||= port.containerPort;
+  if (spec.hostNetwork) defaultHostNetworkPorts(containers);
+
   defaultPodSpec(spec);
   if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   defaultPodWithoutSpec(pod);
@@ -222,11 +271,14 @@ export function defaultPodWithoutSpec(pod: Pick<Pod, "metadata" | "status">): vo
   dropInitContainerAnnotations(pod.metadata?.annotations);
   const status = pod.status;
   if (!status) return;
-  for (const list of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
-    for (const status of list ?? []) {
-      roundAmounts(status.allocatedResources as MutableAmounts);
-      defaultRequirements(status.resources);
+
+  for (const list of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses]) {
+    for (const containerStatus of list ?? []) {
+      roundAmounts(containerStatus.allocatedResources as MutableAmounts);
+      defaultRequirements(containerStatus.resources);
     }
+  }
+
   // Keep the first entry of podIPs in sync with podIP, which takes precedence.
   if (status.podIP && status.podIPs?.[0]?.ip !== status.podIP) status.podIPs = [{ ip: status.podIP }];
   else if (!status.podIP && status.podIPs?.[0]?.ip) status.podIP = status.podIPs[0].ip;

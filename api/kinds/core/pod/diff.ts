@@ -11,9 +11,19 @@ interface DiffMatch {
   readonly b: number;
   readonly size: number;
 }
-type OpTag = "equal" | "replace" | "delete" | "insert";
-/** An edit that turns a half-open range of lines in `a` into one in `b`. */
-type OpCode = readonly [tag: OpTag, aStart: number, aEnd: number, bStart: number, bEnd: number];
+
+/** A half-open range of lines in each text. */
+interface DiffRanges {
+  readonly aStart: number;
+  readonly aEnd: number;
+  readonly bStart: number;
+  readonly bEnd: number;
+}
+
+/** A run of unchanged lines, or a change that replaces the lines in `a` with those in `b`. */
+interface DiffSegment extends DiffRanges {
+  readonly isUnchanged: boolean;
+}
 
 /**
  * Returns the positions of each line in `b`. If `b` has 200 lines or more, lines that make up over 1% of it are left
@@ -40,17 +50,12 @@ interface ComparedLines {
   readonly indexesByLine: ReadonlyMap<string, readonly number[]>;
 }
 
-/** Finds the longest run of equal lines within the given half-open ranges. */
-function longestMatch(
-  { a, b, indexesByLine }: ComparedLines,
-  aStart: number,
-  aEnd: number,
-  bStart: number,
-  bEnd: number,
+/** Finds the longest run of equal lines within the ranges, using only the lines that are in the index. */
+function longestIndexedMatch(
+  { a, indexesByLine }: ComparedLines,
+  { aStart, aEnd, bStart, bEnd }: DiffRanges,
 ): DiffMatch {
-  let bestA = aStart;
-  let bestB = bStart;
-  let size = 0;
+  let best: DiffMatch = { a: aStart, b: bStart, size: 0 };
   // Maps j to the length of the match that ends at a[i - 1] and b[j].
   let lengths = new Map<number, number>();
   for (let i = aStart; i < aEnd; i++) {
@@ -60,10 +65,19 @@ function longestMatch(
       if (j >= bEnd) break;
       const matchLength = (lengths.get(j - 1) ?? 0) + 1;
       next.set(j, matchLength);
-      if (matchLength > size) [bestA, bestB, size] = [i - matchLength + 1, j - matchLength + 1, matchLength];
+      if (matchLength > best.size) best = { a: i - matchLength + 1, b: j - matchLength + 1, size: matchLength };
     }
     lengths = next;
   }
+  return best;
+}
+
+/** Finds the longest run of equal lines within the ranges. */
+function longestMatch(lines: ComparedLines, ranges: DiffRanges): DiffMatch {
+  const { a, b } = lines;
+  const { aStart, aEnd, bStart, bEnd } = ranges;
+  let { a: bestA, b: bestB, size } = longestIndexedMatch(lines, ranges);
+
   // Extend the match in both directions. Very frequent lines are not in the index, so the search above skipped them.
   while (bestA > aStart && bestB > bStart && a[bestA - 1] === b[bestB - 1]) {
     bestA--;
@@ -74,12 +88,12 @@ function longestMatch(
   return { a: bestA, b: bestB, size };
 }
 
-/** Returns the edits that turn `a` into `b`, including the unchanged runs. */
-function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
+/** Finds the runs of equal lines, in order. */
+function findMatches(a: readonly string[], b: readonly string[]): DiffMatch[] {
   const lines: ComparedLines = { a, b, indexesByLine: indexLines(b) };
   const matches: DiffMatch[] = [];
   const collect = (aStart: number, aEnd: number, bStart: number, bEnd: number): void => {
-    const match = longestMatch(lines, aStart, aEnd, bStart, bEnd);
+    const match = longestMatch(lines, { aStart, aEnd, bStart, bEnd });
     if (match.size === 0) return;
     if (aStart < match.a && bStart < match.b) collect(aStart, match.a, bStart, match.b);
     matches.push(match);
@@ -87,8 +101,10 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
       collect(match.a + match.size, aEnd, match.b + match.size, bEnd);
   };
   collect(0, a.length, 0, b.length);
-  // Merge adjacent matches. An empty match is added at the end, so that the edit after the last real match is emitted
-  // too.
+  return matches;
+}
+
+function mergeAdjacent(matches: readonly DiffMatch[]): DiffMatch[] {
   const merged: DiffMatch[] = [];
   for (const match of matches) {
     const last = merged[merged.length - 1];
@@ -96,50 +112,66 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
       merged[merged.length - 1] = { ...last, size: last.size + match.size };
     else merged.push(match);
   }
-  merged.push({ a: a.length, b: b.length, size: 0 });
-  const codes: OpCode[] = [];
-  let i = 0;
-  let j = 0;
-  for (const match of merged) {
-    if (i < match.a && j < match.b) codes.push(["replace", i, match.a, j, match.b]);
-    else if (i < match.a) codes.push(["delete", i, match.a, j, match.b]);
-    else if (j < match.b) codes.push(["insert", i, match.a, j, match.b]);
-    if (match.size > 0) codes.push(["equal", match.a, match.a + match.size, match.b, match.b + match.size]);
-    [i, j] = [match.a + match.size, match.b + match.size];
-  }
-  return codes;
+  return merged;
 }
 
-/** Groups changes into hunks with `contextLines` unchanged lines around each. Trims the first and last entry of `codes` in place. */
-function groupIntoHunks(codes: OpCode[], contextLines: number): OpCode[][] {
-  const first = codes[0];
-  if (first?.[0] === "equal") {
-    const [, aStart, aEnd, bStart, bEnd] = first;
-    codes[0] = ["equal", Math.max(aStart, aEnd - contextLines), aEnd, Math.max(bStart, bEnd - contextLines), bEnd];
+/** Splits both texts into alternating changed and unchanged segments. */
+function splitIntoSegments(a: readonly string[], b: readonly string[]): DiffSegment[] {
+  const matches = mergeAdjacent(findMatches(a, b));
+  // Add an empty match at the end, so that the change after the last real match is emitted too.
+  matches.push({ a: a.length, b: b.length, size: 0 });
+
+  const segments: DiffSegment[] = [];
+  let aNext = 0;
+  let bNext = 0;
+  for (const match of matches) {
+    if (aNext < match.a || bNext < match.b)
+      segments.push({ isUnchanged: false, aStart: aNext, aEnd: match.a, bStart: bNext, bEnd: match.b });
+    aNext = match.a + match.size;
+    bNext = match.b + match.size;
+    if (match.size > 0)
+      segments.push({ isUnchanged: true, aStart: match.a, aEnd: aNext, bStart: match.b, bEnd: bNext });
   }
-  const last = codes[codes.length - 1];
-  if (last?.[0] === "equal") {
-    const [, aStart, aEnd, bStart, bEnd] = last;
-    codes[codes.length - 1] = [
-      "equal",
-      aStart,
-      Math.min(aEnd, aStart + contextLines),
-      bStart,
-      Math.min(bEnd, bStart + contextLines),
-    ];
-  }
-  const groups: OpCode[][] = [];
-  let group: OpCode[] = [];
-  for (const [tag, aStart, aEnd, bStart, bEnd] of codes) {
+  return segments;
+}
+
+const firstLines = (segment: DiffSegment, count: number): DiffSegment => ({
+  ...segment,
+  aEnd: Math.min(segment.aEnd, segment.aStart + count),
+  bEnd: Math.min(segment.bEnd, segment.bStart + count),
+});
+
+const lastLines = (segment: DiffSegment, count: number): DiffSegment => ({
+  ...segment,
+  aStart: Math.max(segment.aStart, segment.aEnd - count),
+  bStart: Math.max(segment.bStart, segment.bEnd - count),
+});
+
+/** Keeps only `contextLines` unchanged lines before the first change and after the last. */
+function trimOuterContext(segments: readonly DiffSegment[], contextLines: number): DiffSegment[] {
+  return segments.map((segment, i) => {
+    if (!segment.isUnchanged) return segment;
+    if (i === 0) return lastLines(segment, contextLines);
+    return i === segments.length - 1 ? firstLines(segment, contextLines) : segment;
+  });
+}
+
+/** Groups changes into hunks with `contextLines` unchanged lines around each. */
+function groupIntoHunks(segments: readonly DiffSegment[], contextLines: number): DiffSegment[][] {
+  const hunks: DiffSegment[][] = [];
+  let hunk: DiffSegment[] = [];
+  for (const segment of trimOuterContext(segments, contextLines)) {
     // A long unchanged run ends one hunk and starts the next.
-    if (tag === "equal" && aEnd - aStart > contextLines + contextLines) {
-      group.push([tag, aStart, Math.min(aEnd, aStart + contextLines), bStart, Math.min(bEnd, bStart + contextLines)]);
-      groups.push(group);
-      group = [[tag, Math.max(aStart, aEnd - contextLines), aEnd, Math.max(bStart, bEnd - contextLines), bEnd]];
-    } else group.push([tag, aStart, aEnd, bStart, bEnd]);
+    if (segment.isUnchanged && segment.aEnd - segment.aStart > 2 * contextLines) {
+      hunk.push(firstLines(segment, contextLines));
+      hunks.push(hunk);
+      hunk = [lastLines(segment, contextLines)];
+    } else {
+      hunk.push(segment);
+    }
   }
-  if (group.length > 0 && !(group.length === 1 && group[0]?.[0] === "equal")) groups.push(group);
-  return groups;
+  if (hunk.some((segment) => !segment.isUnchanged)) hunks.push(hunk);
+  return hunks;
 }
 
 /** Formats a hunk's range as `line,count`, with 1-based lines. An empty range names the line before it. */
@@ -149,20 +181,25 @@ function formatRange(start: number, stop: number): string {
   return `${length === 0 ? start : start + 1},${length}`;
 }
 
+const prefixLines = (prefix: string, lines: readonly string[]): string =>
+  lines.map((line) => `${prefix}${line}\n`).join("");
+
+function formatHunk(hunk: readonly DiffSegment[], a: readonly string[], b: readonly string[]): string {
+  const first = hunk[0];
+  const last = hunk[hunk.length - 1];
+  let text = `@@ -${formatRange(first.aStart, last.aEnd)} +${formatRange(first.bStart, last.bEnd)} @@\n`;
+  for (const { isUnchanged, aStart, aEnd, bStart, bEnd } of hunk) {
+    const oldLines = a.slice(aStart, aEnd);
+    if (isUnchanged) text += prefixLines(" ", oldLines);
+    else text += prefixLines("-", oldLines) + prefixLines("+", b.slice(bStart, bEnd));
+  }
+  return text;
+}
+
 /** Returns the unified diff of two texts, ending with a newline. Returns "" if the texts are equal. */
 export function unifiedDiff(from: string, to: string, context = 3): string {
   const a = from.split("\n");
   const b = to.split("\n");
-  let result = "";
-  for (const group of groupIntoHunks(opCodes(a, b), context)) {
-    const [, aHunkStart, , bHunkStart] = group[0];
-    const [, , aHunkEnd, , bHunkEnd] = group[group.length - 1];
-    result += `@@ -${formatRange(aHunkStart, aHunkEnd)} +${formatRange(bHunkStart, bHunkEnd)} @@\n`;
-    for (const [tag, aStart, aEnd, bStart, bEnd] of group) {
-      if (tag === "equal") for (const line of a.slice(aStart, aEnd)) result += ` ${line}\n`;
-      if (tag === "replace" || tag === "delete") for (const line of a.slice(aStart, aEnd)) result += `-${line}\n`;
-      if (tag === "replace" || tag === "insert") for (const line of b.slice(bStart, bEnd)) result += `+${line}\n`;
-    }
-  }
-  return result;
+  const hunks = groupIntoHunks(splitIntoSegments(a, b), context);
+  return hunks.map((hunk) => formatHunk(hunk, a, b)).join("");
 }

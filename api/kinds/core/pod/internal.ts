@@ -20,6 +20,17 @@ type InternalValues = Readonly<Record<string, unknown>>;
 // Casts a value to a struct, treating nil as empty. Its Go type is known only at run time.
 const asStruct = (value: unknown): InternalValues => (value ?? {}) as InternalValues;
 const asList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const isNil = (value: unknown): boolean => value === undefined || value === null;
+
+const isListType = (type: string): boolean => type.startsWith("[]");
+const isMapType = (type: string): boolean => type.startsWith("{}");
+const isPointerType = (type: string): boolean => type.startsWith("?") || type.startsWith("*");
+/** The type of a list's items or a map's values. */
+const elementTypeOf = (type: string): string => type.slice(2);
+const pointeeTypeOf = (type: string): string => type.slice(1);
+
+/** The Go name that marks a struct's inlined metadata. */
+const INLINED_METADATA = "~";
 
 const fieldsCache = new Map<string, readonly InternalField[]>();
 
@@ -36,11 +47,15 @@ function fieldsOf(type: string, release: Release): readonly InternalField[] {
 
 const fieldTypesCache = new Map<string, ReadonlyMap<string, string>>();
 
-/** Returns the types of a struct's fields by their JSON names. It contains `~` if the struct has inlined metadata. */
+/** Returns the types of a struct's fields by their JSON names. Inlined metadata has an entry with an empty type. */
 function typesOf(type: string): ReadonlyMap<string, string> {
   let found = fieldTypesCache.get(type);
   if (!found) {
-    found = new Map(internalFields(type).map((field) => (field.goName === "~" ? ["~", ""] : [field.json, field.type])));
+    found = new Map(
+      internalFields(type).map((field) =>
+        field.goName === INLINED_METADATA ? [INLINED_METADATA, ""] : [field.json, field.type],
+      ),
+    );
     fieldTypesCache.set(type, found);
   }
   return found;
@@ -101,16 +116,11 @@ const sortedMap = (map: Record<string, unknown>, transform: (value: unknown) => 
  * null, and other unset values become their zero value.
  */
 function toGoValue(type: string, value: unknown, release = DEFAULT_RELEASE): unknown {
-  if (type.startsWith("[]"))
-    return value === undefined || value === null
-      ? null
-      : asList(value).map((item) => toGoValue(type.slice(2), item, release));
-  if (type.startsWith("{}"))
-    return value === undefined || value === null
-      ? null
-      : sortedMap(asStruct(value), (value) => toGoValue(type.slice(2), value, release));
-  if (type.startsWith("?") || type.startsWith("*"))
-    return value === undefined || value === null ? null : toGoValue(type.slice(1), value, release);
+  if (isNil(value) && (isListType(type) || isMapType(type) || isPointerType(type))) return null;
+  if (isListType(type)) return asList(value).map((item) => toGoValue(elementTypeOf(type), item, release));
+  if (isMapType(type)) return sortedMap(asStruct(value), (item) => toGoValue(elementTypeOf(type), item, release));
+  if (isPointerType(type)) return toGoValue(pointeeTypeOf(type), value, release);
+
   switch (type) {
     case "s": // string
       return value ?? "";
@@ -120,7 +130,7 @@ function toGoValue(type: string, value: unknown, release = DEFAULT_RELEASE): unk
     case "b": // bool
       return value ?? false;
     case "q": // quantity
-      return value === undefined || value === null ? "0" : canonicalQuantity(String(value));
+      return isNil(value) ? "0" : canonicalQuantity(String(value));
     case "t": // time
       return timeOrNull(value as string | undefined);
     case "j": // JSON, such as a label selector
@@ -153,15 +163,17 @@ export function internal(type: string, value: unknown, release = DEFAULT_RELEASE
   const source = internalStruct(type, value);
   const result: Record<string, unknown> = {};
   for (const field of fieldsOf(type, release)) {
-    if (field.goName === "~") Object.assign(result, internalMetadata(source.metadata));
+    if (field.goName === INLINED_METADATA) Object.assign(result, internalMetadata(source.metadata));
     else result[field.goName] = toGoValue(field.type, source[field.json], release);
   }
   return result;
 }
 
-/** Formats a value as its internal Go type, for "Invalid value" errors. Pass `release` if the type varies by version. */
+/**
+ * Formats a value as its internal Go type, for "Invalid value" errors. Pass `release` if the type varies by version.
+ */
 export const showInternal = (type: string, value: unknown, release?: Release): PrintedValue =>
-  new PrintedValue(value === undefined || value === null ? "null" : goJson(toGoValue(type, value, release)));
+  new PrintedValue(isNil(value) ? "null" : goJson(toGoValue(type, value, release)));
 
 /**
  * Returns the unified diff of two values' internal JSON, as upstream shows it in Forbidden errors. Source: apimachinery
@@ -172,37 +184,46 @@ export const internalDiff = (type: string, old: unknown, value: unknown, release
 
 function equal(type: string, a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  const aIsNil = a === undefined || a === null;
-  const bIsNil = b === undefined || b === null;
-  if (type.startsWith("[]")) {
-    const left = asList(a);
-    const right = asList(b);
-    if (left.length !== right.length) return false;
-    for (let i = 0; i < left.length; i++) if (!equal(type.slice(2), left[i], right[i])) return false;
-    return true;
+  if (isListType(type)) return listsEqual(elementTypeOf(type), asList(a), asList(b));
+  if (isMapType(type)) return mapsEqual(elementTypeOf(type), asStruct(a), asStruct(b));
+  if (isPointerType(type)) {
+    if (isNil(a) || isNil(b)) return isNil(a) && isNil(b);
+    return equal(pointeeTypeOf(type), a, b);
   }
-  if (type.startsWith("{}")) {
-    const left = asStruct(a);
-    const right = asStruct(b);
-    const keys = Object.keys(left);
-    if (keys.length !== Object.keys(right).length) return false;
-    return keys.every((key) => Object.hasOwn(right, key) && equal(type.slice(2), left[key], right[key]));
-  }
-  if (type.startsWith("?") || type.startsWith("*"))
-    return aIsNil || bIsNil ? aIsNil && bIsNil : equal(type.slice(1), a, b);
   if (type === "q") return compareQuantity(String(a ?? 0), String(b ?? 0)) === 0;
   if (type === "j" || type === "r") return goJson(toGoValue(type, a)) === goJson(toGoValue(type, b));
   // The remaining one-letter codes are scalars. Longer ones name structs.
   if (type.length === 1) return toGoValue(type, a) === toGoValue(type, b);
-  const left = internalStruct(type, a);
-  const right = internalStruct(type, b);
+  return structsEqual(type, internalStruct(type, a), internalStruct(type, b));
+}
+
+function listsEqual(itemType: string, left: readonly unknown[], right: readonly unknown[]): boolean {
+  if (left.length !== right.length) return false;
+  for (let i = 0; i < left.length; i++) {
+    if (!equal(itemType, left[i], right[i])) return false;
+  }
+  return true;
+}
+
+function mapsEqual(valueType: string, left: InternalValues, right: InternalValues): boolean {
+  const keys = Object.keys(left);
+  if (keys.length !== Object.keys(right).length) return false;
+  return keys.every((key) => Object.hasOwn(right, key) && equal(valueType, left[key], right[key]));
+}
+
+function structsEqual(type: string, left: InternalValues, right: InternalValues): boolean {
   const types = typesOf(type);
-  if (types.has("~") && !sameJson(internalMetadata(left.metadata), internalMetadata(right.metadata))) return false;
+  if (types.has(INLINED_METADATA) && !sameJson(internalMetadata(left.metadata), internalMetadata(right.metadata)))
+    return false;
+
   // For speed, compare only the fields that are set. A Volume, for example, has about 30 source fields but sets only
   // one.
-  for (const name in left) if (differs(types.get(name), left[name], right[name])) return false;
-  for (const name in right)
+  for (const name in left) {
+    if (differs(types.get(name), left[name], right[name])) return false;
+  }
+  for (const name in right) {
     if (left[name] === undefined && differs(types.get(name), undefined, right[name])) return false;
+  }
   return true;
 }
 

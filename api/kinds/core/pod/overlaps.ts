@@ -7,6 +7,7 @@ import type { Volume, VolumeProjection } from "../../schema/api/core.v1.js";
 
 interface PathAndSource {
   readonly path: string;
+  /** The projection that provides the file. Empty unless the volume is projected. */
   readonly source: string;
 }
 
@@ -23,42 +24,68 @@ const MAX_WARNINGS = 4096;
 
 type OverlapPair = readonly [later: number, earlier: number];
 
-/**
- * Finds pairs of equal or nested paths, up to a limit. Sorting puts each path directly before its descendants, so a
- * stack can track the current ancestors.
- */
-function findOverlaps(paths: readonly string[]): OverlapPair[] {
-  // With a trailing slash, a prefix test finds both equal and nested paths. Empty paths are dropped.
-  const sorted = paths.map((path, place) => ({ place, path: `${path}/` })).filter(({ path }) => path !== "/");
-  sorted.sort((a, b) => {
+interface NumberedPath {
+  /** The path's position in the volume. */
+  readonly index: number;
+  /** The path with a trailing slash, so that a prefix test finds both equal and nested paths. */
+  readonly path: string;
+}
+
+/** Sorts the paths, which puts each directly before its descendants. Empty paths are dropped. */
+function sortPaths(paths: readonly string[]): NumberedPath[] {
+  const numbered = paths.map((path, index) => ({ index, path: `${path}/` })).filter(({ path }) => path !== "/");
+  return numbered.sort((a, b) => {
     if (a.path < b.path) return -1;
-    return a.path > b.path ? 1 : a.place - b.place;
+    return a.path > b.path ? 1 : a.index - b.index;
   });
-  /** Returns the number of pairs among the first `limit` paths, and calls `visit` with the indexes of each pair. */
-  const countPairs = (limit: number, visit?: (a: number, b: number) => void): number => {
-    const ancestors: typeof sorted = [];
-    let pairs = 0;
-    for (const item of sorted) {
-      if (item.place >= limit) continue;
-      while (ancestors.length > 0 && !item.path.startsWith((ancestors.at(-1) as typeof item).path)) ancestors.pop();
-      pairs += ancestors.length;
-      if (visit) for (const other of ancestors) visit(item.place, other.place);
-      ancestors.push(item);
-    }
-    return pairs;
-  };
-  // If there are more than MAX_WARNINGS pairs, consider only the first `limit` paths. Binary-search for the smallest
-  // `limit` that still yields more than MAX_WARNINGS.
+}
+
+/** Visits each of the volume's first `limit` paths, with the preceding sorted paths that equal or contain it. */
+function visitWithAncestors(
+  sorted: readonly NumberedPath[],
+  limit: number,
+  visit: (item: NumberedPath, ancestors: readonly NumberedPath[]) => void,
+): void {
+  const ancestors: NumberedPath[] = [];
+  for (const item of sorted) {
+    if (item.index >= limit) continue;
+    while (ancestors.length > 0 && !item.path.startsWith(ancestors[ancestors.length - 1].path)) ancestors.pop();
+    visit(item, ancestors);
+    ancestors.push(item);
+  }
+}
+
+function countOverlaps(sorted: readonly NumberedPath[], limit: number): number {
+  let count = 0;
+  visitWithAncestors(sorted, limit, (_, ancestors) => {
+    count += ancestors.length;
+  });
+  return count;
+}
+
+/**
+ * Returns how many of the volume's paths to consider. If there are more than MAX_WARNINGS overlaps, a binary search
+ * finds the smallest number of paths that still yields more than MAX_WARNINGS.
+ */
+function findPathLimit(sorted: readonly NumberedPath[], pathCount: number): number {
+  if (countOverlaps(sorted, pathCount) <= MAX_WARNINGS) return pathCount;
   let low = 0;
-  let limit = paths.length;
-  if (countPairs(limit) > MAX_WARNINGS)
-    while (limit - low > 1) {
-      const middle = (low + limit) >> 1;
-      if (countPairs(middle) > MAX_WARNINGS) limit = middle;
-      else low = middle;
-    }
+  let limit = pathCount;
+  while (limit - low > 1) {
+    const middle = (low + limit) >> 1;
+    if (countOverlaps(sorted, middle) > MAX_WARNINGS) limit = middle;
+    else low = middle;
+  }
+  return limit;
+}
+
+/** Finds the indexes of up to MAX_WARNINGS pairs of equal or nested paths. */
+function findOverlaps(paths: readonly string[]): OverlapPair[] {
+  const sorted = sortPaths(paths);
   const pairs: OverlapPair[] = [];
-  countPairs(limit, (a, b) => pairs.push(a > b ? [a, b] : [b, a]));
+  visitWithAncestors(sorted, findPathLimit(sorted, paths.length), ({ index }, ancestors) => {
+    for (const other of ancestors) pairs.push([Math.max(index, other.index), Math.min(index, other.index)]);
+  });
   return pairs
     .sort(([laterA, earlierA], [laterB, earlierB]) => laterA - laterB || earlierA - earlierB)
     .slice(0, MAX_WARNINGS);
@@ -70,7 +97,7 @@ const describeOverlaps = (paths: readonly PathAndSource[]): string[] =>
     ([later, earlier]) => `${formatPath(paths[later])} with ${formatPath(paths[earlier])}`,
   );
 
-const itemPaths = (items: readonly { path?: string }[] | undefined, source: string): PathAndSource[] =>
+const itemPaths = (items: readonly { path?: string }[] | undefined, source = ""): PathAndSource[] =>
   (items ?? []).map((item) => ({ path: trimTrailingSlashes(item.path), source }));
 
 function projectionPaths(source: VolumeProjection): PathAndSource[] {
@@ -92,33 +119,26 @@ function projectionPaths(source: VolumeProjection): PathAndSource[] {
 const isEmpty = (source: VolumeProjection): boolean =>
   Object.values(source).every((value) => value === undefined || value === null);
 
+function volumeWarnings({ name, configMap, secret, downwardAPI, projected }: Volume): string[] {
+  const warnings: string[] = [];
+  const warnOfOverlaps = (volumeType: string, paths: readonly PathAndSource[]): void => {
+    for (const overlap of describeOverlaps(paths))
+      warnings.push(`volume ${quote(name ?? "")} (${volumeType}): overlapping paths: ${overlap}`);
+  };
+
+  if (configMap?.items) warnOfOverlaps(`ConfigMap ${quote(configMap.name ?? "")}`, itemPaths(configMap.items));
+  if (secret?.items) warnOfOverlaps(`Secret ${quote(secret.secretName ?? "")}`, itemPaths(secret.items));
+  if (downwardAPI?.items) warnOfOverlaps("DownwardAPI", itemPaths(downwardAPI.items));
+  if (!projected) return warnings;
+
+  const sources = projected.sources ?? [];
+  for (const source of sources) {
+    if (isEmpty(source)) warnings.push(`volume ${quote(name ?? "")} (Projected) has no sources provided`);
+  }
+  warnOfOverlaps("Projected", sources.flatMap(projectionPaths));
+  return warnings;
+}
+
 export function overlappingPathWarnings(volumes: readonly Volume[] | undefined): string[] {
-  return (volumes ?? []).flatMap((volume) => {
-    const formatWarnings = (volumeType: string, overlaps: readonly string[]): string[] =>
-      overlaps.map((body) => `volume ${quote(volume.name ?? "")} (${volumeType}): overlapping paths: ${body}`);
-    const result: string[] = [];
-    if (volume.configMap?.items)
-      result.push(
-        ...formatWarnings(
-          `ConfigMap ${quote(volume.configMap.name ?? "")}`,
-          describeOverlaps(itemPaths(volume.configMap.items, "")),
-        ),
-      );
-    if (volume.secret?.items)
-      result.push(
-        ...formatWarnings(
-          `Secret ${quote(volume.secret.secretName ?? "")}`,
-          describeOverlaps(itemPaths(volume.secret.items, "")),
-        ),
-      );
-    if (volume.downwardAPI?.items)
-      result.push(...formatWarnings("DownwardAPI", describeOverlaps(itemPaths(volume.downwardAPI.items, ""))));
-    if (volume.projected) {
-      const sources = volume.projected.sources ?? [];
-      for (const source of sources)
-        if (isEmpty(source)) result.push(`volume ${quote(volume.name ?? "")} (Projected) has no sources provided`);
-      result.push(...formatWarnings("Projected", describeOverlaps(sources.flatMap(projectionPaths))));
-    }
-    return result;
-  });
+  return (volumes ?? []).flatMap(volumeWarnings);
 }

@@ -17,36 +17,46 @@ function conflictType(a: ContainerPort, b: ContainerPort): string {
   return portA === 0 || portB === 0 ? "overlapping" : "dangerously ambiguous";
 }
 
-interface IndexedPort {
-  readonly order: number;
+/** A port and its field path. */
+interface DeclaredPort {
   readonly path: string;
   readonly port: ContainerPort;
 }
 
-/**
- * Finds conflicting ports without comparing all pairs. Each combination of container port and protocol has its own
- * buckets. Every port goes into the bucket `all`. A port without a host port also goes into `0`. Any other port also
- * goes into `<hostPort>` and `<hostPort> <hostIP>`, where the IP may be empty.
- */
+interface IndexedPort extends DeclaredPort {
+  readonly order: number;
+}
+
+/** The buckets that a port goes into. In `<hostPort> <hostIP>`, the IP may be empty. */
+const bucketsContaining = ({ hostPort = 0, hostIP = "" }: ContainerPort): string[] =>
+  hostPort === 0 ? ["all", "0"] : ["all", `${hostPort}`, `${hostPort} ${hostIP}`];
+
+/** An unset host port conflicts with every host port, and an unset host IP with every host IP. */
+function bucketsConflictingWith({ hostPort = 0, hostIP = "" }: ContainerPort): string[] {
+  if (hostPort === 0) return ["all"];
+  return hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
+}
+
+/** Each combination of container port and protocol has its own buckets. */
+const bucketKey = ({ containerPort = 0, protocol = "" }: ContainerPort, name: string): string =>
+  `${containerPort}/${protocol} ${name}`;
+
+/** Finds conflicting ports without comparing all pairs, by sorting them into buckets by host port and host IP. */
 class PortIndex {
   private readonly buckets = new Map<string, IndexedPort[]>();
   private count = 0;
 
   /** Returns the previously added ports that conflict with a port, in insertion order. */
-  findConflicts({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
-    // An unset host port conflicts with every host port, and an unset host IP with every host IP.
-    const bucketNames =
-      hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
-    return bucketNames
-      .flatMap((name) => this.buckets.get(`${containerPort}/${protocol} ${name}`) ?? [])
+  findConflicts(port: ContainerPort): IndexedPort[] {
+    return bucketsConflictingWith(port)
+      .flatMap((name) => this.buckets.get(bucketKey(port, name)) ?? [])
       .sort((a, b) => a.order - b.order);
   }
 
   add(path: string, port: ContainerPort): void {
-    const { containerPort = 0, protocol = "", hostPort = 0, hostIP = "" } = port;
     const entry = { order: this.count++, path, port };
-    for (const name of hostPort === 0 ? ["all", "0"] : ["all", `${hostPort}`, `${hostPort} ${hostIP}`]) {
-      const key = `${containerPort}/${protocol} ${name}`;
+    for (const name of bucketsContaining(port)) {
+      const key = bucketKey(port, name);
       const list = this.buckets.get(key);
       if (list) list.push(entry);
       else this.buckets.set(key, [entry]);
@@ -57,30 +67,37 @@ class PortIndex {
 /** Stop at this many warnings, which already exceeds what response headers can hold. */
 const MAX_WARNINGS = 4096;
 
+const listPorts = (spec: PodSpec, specPath: string): DeclaredPort[] =>
+  visitContainers(spec, specPath, (container) => container.ports).flatMap(([container, containerPath]) =>
+    (container.ports ?? []).map((port, i) => ({ path: `${containerPath}.ports[${i}]`, port })),
+  );
+
+function duplicateNameWarnings(ports: readonly DeclaredPort[]): string[] {
+  const warnings: string[] = [];
+  const firstPathByName = new Map<string, string>();
+  for (const { path, port } of ports) {
+    if (!port.name) continue;
+    const other = firstPathByName.get(port.name);
+    if (other)
+      warnings.push(
+        `${path}: duplicate port name ${quote(port.name)} with ${other}, services and probes that select ports by name will use ${other}`,
+      );
+    else firstPathByName.set(port.name, path);
+  }
+  return warnings;
+}
+
 export function portWarnings(spec: PodSpec, path: string): string[] {
   const result: string[] = [];
-  const ports = new PortIndex();
-  const containers = visitContainers(spec, path, (container) => container.ports);
-  for (const [container, containerPath] of containers)
-    for (const [i, port] of (container.ports ?? []).entries()) {
-      const itemPath = `${containerPath}.ports[${i}]`;
-      if (port.hostIP && !port.hostPort) result.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
-      for (const other of ports.findConflicts(port)) {
-        result.push(`${itemPath}: ${conflictType(port, other.port)} port definition with ${other.path}`);
-        if (result.length >= MAX_WARNINGS) return result;
-      }
-      ports.add(itemPath, port);
+  const ports = listPorts(spec, path);
+  const earlierPorts = new PortIndex();
+  for (const { path: itemPath, port } of ports) {
+    if (port.hostIP && !port.hostPort) result.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
+    for (const other of earlierPorts.findConflicts(port)) {
+      result.push(`${itemPath}: ${conflictType(port, other.port)} port definition with ${other.path}`);
+      if (result.length >= MAX_WARNINGS) return result;
     }
-  const firstPathByName = new Map<string, string>();
-  for (const [container, containerPath] of containers)
-    for (const [i, port] of (container.ports ?? []).entries()) {
-      if (!port.name) continue;
-      const other = firstPathByName.get(port.name);
-      if (other)
-        result.push(
-          `${containerPath}.ports[${i}]: duplicate port name ${quote(port.name)} with ${other}, services and probes that select ports by name will use ${other}`,
-        );
-      else firstPathByName.set(port.name, `${containerPath}.ports[${i}]`);
-    }
-  return result;
+    earlierPorts.add(itemPath, port);
+  }
+  return [...result, ...duplicateNameWarnings(ports)];
 }

@@ -1,28 +1,36 @@
 /** Fills in the default values of a Service. Source: pkg/apis/core/v1 SetDefaults_Service. */
 
-import type { Service } from "../../schema/api/core.v1.js";
+import type { Service, ServicePort, ServiceSpec } from "../../schema/api/core.v1.js";
 import { externallyAccessible } from "./types.js";
 
 /** Three hours, in seconds. */
 const CLIENT_IP_TIMEOUT = 10800;
 
+function defaultSessionAffinity(spec: ServiceSpec): void {
+  spec.sessionAffinity ||= "None";
+  if (spec.sessionAffinity === "None") delete spec.sessionAffinityConfig;
+  const timeout = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds;
+  if (spec.sessionAffinity === "ClientIP" && (timeout === undefined || timeout === null))
+    spec.sessionAffinityConfig = { clientIP: { timeoutSeconds: CLIENT_IP_TIMEOUT } };
+}
+
+function defaultPort(port: ServicePort): void {
+  port.protocol ||= "TCP";
+  port.targetPort ||= port.port ?? 0;
+}
+
 export function serviceDefaults(object: Service): void {
   object.spec ??= {};
   const spec = object.spec;
-  if (!spec.sessionAffinity) spec.sessionAffinity = "None";
-  if (spec.sessionAffinity === "None") delete spec.sessionAffinityConfig;
-  if (spec.sessionAffinity === "ClientIP" && (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? null) === null)
-    spec.sessionAffinityConfig = { clientIP: { timeoutSeconds: CLIENT_IP_TIMEOUT } };
-  if (!spec.type) spec.type = "ClusterIP";
-  for (const port of spec.ports ?? []) {
-    if (!port.protocol) port.protocol = "TCP";
-    if (port.targetPort === undefined || port.targetPort === null || port.targetPort === 0 || port.targetPort === "")
-      port.targetPort = port.port ?? 0;
-  }
-  if (externallyAccessible(spec) && !spec.externalTrafficPolicy) spec.externalTrafficPolicy = "Cluster";
-  if ((spec.internalTrafficPolicy ?? null) === null && ["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type))
-    spec.internalTrafficPolicy = "Cluster";
+  defaultSessionAffinity(spec);
+  spec.type ||= "ClusterIP";
+  for (const port of spec.ports ?? []) defaultPort(port);
+  if (externallyAccessible(spec)) spec.externalTrafficPolicy ||= "Cluster";
+  if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type)) spec.internalTrafficPolicy ??= "Cluster";
+
   if (spec.type !== "LoadBalancer") return;
   spec.allocateLoadBalancerNodePorts ??= true;
-  for (const ingress of object.status?.loadBalancer?.ingress ?? []) if (ingress.ip) ingress.ipMode ??= "VIP";
+  for (const ingress of object.status?.loadBalancer?.ingress ?? []) {
+    if (ingress.ip) ingress.ipMode ??= "VIP";
+  }
 }

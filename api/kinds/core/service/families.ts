@@ -55,6 +55,59 @@ function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec):
   return [];
 }
 
+/** Rejects a second cluster IP or family if the policy is SingleStack. */
+function validateSingleStack(spec: PartialServiceSpec): FieldError[] {
+  if (spec.ipFamilyPolicy !== "SingleStack") return [];
+  const errors: FieldError[] = [];
+  const needsDualStackMessage = (what: string): string =>
+    `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
+  if (spec.clusterIPs?.length === 2)
+    errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, needsDualStackMessage("cluster IPs")));
+  if (spec.ipFamilies?.length === 2)
+    errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, needsDualStackMessage("IP families")));
+  return errors;
+}
+
+/** Extends a copy of `ipFamilies` with the family of each cluster IP that has no entry there. */
+function inferFamilies(
+  spec: PartialServiceSpec,
+  clusterFamilies: readonly IPFamily[],
+): { families: IPFamily[]; errors: FieldError[] } {
+  const errors: FieldError[] = [];
+  const families = [...(spec.ipFamilies ?? [])];
+  for (const [i, ip] of (spec.clusterIPs ?? []).entries()) {
+    if (ip === "None") break;
+    if (i < families.length) continue;
+    const family = familyOf(ip);
+    if (clusterFamilies.includes(family)) families.push(family);
+    else errors.push(invalid(`spec.clusterIPs[${i}]`, spec.clusterIPs, `${family} is not configured on this cluster`));
+  }
+  return { families, errors };
+}
+
+/** Checks that the cluster has the families that the Service asks for. */
+function validateClusterSupport(
+  spec: PartialServiceSpec,
+  families: readonly IPFamily[],
+  clusterFamilies: readonly IPFamily[],
+): FieldError[] {
+  const errors: FieldError[] = [];
+  if (spec.ipFamilyPolicy === "RequireDualStack" && clusterFamilies.length < 2)
+    errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
+  for (const [i, family] of families.entries()) {
+    if (!clusterFamilies.includes(family))
+      errors.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
+  }
+  return errors;
+}
+
+/** Defaults the first family to the cluster's primary one, and the second family of a dual-stack Service. */
+function completeFamilies(requested: readonly IPFamily[], primary: IPFamily, isDualStack: boolean): IPFamily[] {
+  const families = requested.length > 0 ? [...requested] : [primary];
+  if (isDualStack && families.length === 1) families.push(otherFamily(families[0]));
+  return families;
+}
+
 /**
  * Fills in `ipFamilyPolicy` and `ipFamilies`, in place. `clusterFamilies` lists the cluster's IP families, with the
  * primary one first. If this function returns errors, the request fails with a 422 before any further validation.
@@ -67,48 +120,25 @@ export function initIPFamilies(
   const spec: PartialServiceSpec = object.spec ?? {};
   const before: PartialServiceSpec | undefined = old?.spec;
   if (spec.type === "ExternalName" || keepsFamilies(spec, before)) return [];
+
   const headlessWithoutSelector = spec.clusterIP === "None" && Object.keys(spec.selector ?? {}).length === 0;
   spec.ipFamilyPolicy ??= before?.ipFamilyPolicy ?? (headlessWithoutSelector ? "RequireDualStack" : "SingleStack");
   const fieldErrors = validateClusterIPFields(spec, before);
   if (fieldErrors.length > 0) return fieldErrors;
 
-  const errors: FieldError[] = before ? releaseSecondary(spec, before) : [];
-  if (spec.ipFamilyPolicy === "SingleStack") {
-    const needsDualStackMessage = (what: string): string =>
-      `must be 'RequireDualStack' or 'PreferDualStack' when multiple ${what} are specified`;
-    if (spec.clusterIPs?.length === 2)
-      errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, needsDualStackMessage("cluster IPs")));
-    if (spec.ipFamilies?.length === 2)
-      errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, needsDualStackMessage("IP families")));
-  }
-  // Infer the family of each cluster IP that has no entry in `ipFamilies`.
-  const families = [...(spec.ipFamilies ?? [])];
-  for (const [i, ip] of (spec.clusterIPs ?? []).entries()) {
-    if (ip === "None") break;
-    if (i < families.length) continue;
-    const family = familyOf(ip);
-    if (clusterFamilies.includes(family)) families.push(family);
-    else errors.push(invalid(`spec.clusterIPs[${i}]`, spec.clusterIPs, `${family} is not configured on this cluster`));
-  }
+  const releaseErrors = before ? releaseSecondary(spec, before) : [];
+  const inferred = inferFamilies(spec, clusterFamilies);
+  const errors = [...releaseErrors, ...validateSingleStack(spec), ...inferred.errors];
   if (errors.length > 0) return errors;
 
-  if (headlessWithoutSelector) {
-    // A headless Service without a selector may use both families even in a single-stack cluster, because the cluster
-    // does not manage its endpoints.
-    if (families.length === 0) families.push(clusterFamilies[0]);
-    if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(otherFamily(families[0]));
-    spec.ipFamilies = families;
-    return [];
+  // A headless Service without a selector may use both families even in a single-stack cluster, because the cluster
+  // does not manage its endpoints.
+  if (!headlessWithoutSelector) {
+    const supportErrors = validateClusterSupport(spec, inferred.families, clusterFamilies);
+    if (supportErrors.length > 0) return supportErrors;
   }
-  if (spec.ipFamilyPolicy === "RequireDualStack" && clusterFamilies.length < 2)
-    errors.push(invalid(POLICY_PATH, spec.ipFamilyPolicy, "this cluster is not configured for dual-stack services"));
-  for (const [i, family] of families.entries())
-    if (!clusterFamilies.includes(family))
-      errors.push(invalid(`spec.ipFamilies[${i}]`, family, "not configured on this cluster"));
-  if (errors.length > 0) return errors;
-  if (families.length === 0) families.push(clusterFamilies[0]);
-  if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && clusterFamilies.length === 2)
-    families.push(otherFamily(families[0]));
-  spec.ipFamilies = families;
+  const mayUseBothFamilies = headlessWithoutSelector || clusterFamilies.length === 2;
+  const isDualStack = mayUseBothFamilies && spec.ipFamilyPolicy !== "SingleStack";
+  spec.ipFamilies = completeFamilies(inferred.families, clusterFamilies[0], isDualStack);
   return [];
 }

@@ -41,6 +41,7 @@ const TYPES = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 const AFFINITIES = ["ClientIP", "None"];
 const TRAFFIC_POLICIES = ["Cluster", "Local"];
 const TRAFFIC_DISTRIBUTIONS = ["PreferClose", "PreferSameZone", "PreferSameNode"];
+const IP_MODES = ["Proxy", "VIP"];
 /** One day, in seconds. */
 const MAX_AFFINITY_SECONDS = 86400;
 const TOPOLOGY_HINTS = "service.kubernetes.io/topology-aware-hints";
@@ -48,7 +49,7 @@ const TOPOLOGY_MODE = "service.kubernetes.io/topology-mode";
 const SOURCE_RANGES = "service.beta.kubernetes.io/load-balancer-source-ranges";
 const ONLY_LOAD_BALANCER = "may only be used when `type` is 'LoadBalancer'";
 
-const isSet = (value: unknown): boolean => value !== undefined && value !== null;
+const isSet = <T>(value: T): value is NonNullable<T> => value !== undefined && value !== null;
 
 function validateType(spec: PartialServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
@@ -57,6 +58,7 @@ function validateType(spec: PartialServiceSpec): FieldError[] {
   if ((spec.type === "LoadBalancer" || spec.type === "NodePort") && isHeadless(spec))
     errors.push(invalid("spec.clusterIPs[0]", "None", `may not be set to 'None' for ${spec.type} services`));
   if (spec.type !== "ExternalName") return errors;
+
   if (spec.clusterIPs?.length) errors.push(forbidden("spec.clusterIPs", "may not be set for ExternalName services"));
   if (spec.ipFamilies?.length) errors.push(forbidden("spec.ipFamilies", "may not be set for ExternalName services"));
   if (isSet(spec.ipFamilyPolicy))
@@ -79,7 +81,7 @@ function validatePort(port: ServicePort, requireName: boolean, seenNames: Set<st
   for (const text of isValidPortNum(port.port ?? 0)) errors.push(invalid(`${path}.port`, port.port ?? 0, text));
   errors.push(...validateOneOf(port.protocol, PROTOCOLS, `${path}.protocol`));
   errors.push(...validatePortNumOrName(port.targetPort ?? 0, `${path}.targetPort`));
-  if (isSet(port.appProtocol)) errors.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
+  if (isSet(port.appProtocol)) errors.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
   return errors;
 }
 
@@ -91,6 +93,7 @@ function validateAffinity(spec: PartialServiceSpec): FieldError[] {
     return [notSupported("spec.sessionAffinity", spec.sessionAffinity, AFFINITIES)];
   if (spec.sessionAffinity === "None")
     return isSet(config) ? [forbidden(path, "must not be set when session affinity is None")] : [];
+
   const timeout = config?.clientIP?.timeoutSeconds;
   if (!config) return [required(path, "when session affinity type is ClientIP")];
   if (!config.clientIP) return [required(`${path}.clientIP`, "when session affinity type is ClientIP")];
@@ -112,10 +115,11 @@ const printPort = (port: ServicePort): PrintedValue =>
 function validatePortSet(spec: PartialServiceSpec): FieldError[] {
   const errors: FieldError[] = [];
   const ports = portsOf(spec);
-  if (spec.type === "ClusterIP")
-    for (const [i, port] of ports.entries())
-      if (port.nodePort)
-        errors.push(forbidden(`spec.ports[${i}].nodePort`, "may not be used when `type` is 'ClusterIP'"));
+  for (const [i, port] of ports.entries()) {
+    if (spec.type === "ClusterIP" && port.nodePort)
+      errors.push(forbidden(`spec.ports[${i}].nodePort`, "may not be used when `type` is 'ClusterIP'"));
+  }
+
   const nodePorts = new Set<string>();
   for (const [i, port] of ports.entries()) {
     if (!port.nodePort) continue;
@@ -123,6 +127,7 @@ function validatePortSet(spec: PartialServiceSpec): FieldError[] {
     if (nodePorts.has(key)) errors.push(duplicate(`spec.ports[${i}].nodePort`, port.nodePort));
     nodePorts.add(key);
   }
+
   const seen = new Set<string>();
   for (const [i, port] of ports.entries()) {
     const key = `${port.protocol}/${port.port}`;
@@ -141,17 +146,18 @@ function validateSourceRanges(object: Service, spec: PartialServiceSpec, old: Se
     if (spec.type !== "LoadBalancer") errors.push(forbidden(path, ONLY_LOAD_BALANCER));
     const existing = (old?.spec?.loadBalancerSourceRanges ?? []).map((s: string) => s.trim());
     for (const [i, range] of ranges.entries())
-      errors.push(...isValidCIDRForLegacyField(`${path}[${i}]`, range.trim(), true, existing));
+      errors.push(...isValidCIDRForLegacyField(`${path}[${i}]`, range.trim(), /* strict */ true, existing));
     return errors;
   }
+
   const annotation = object.metadata.annotations?.[SOURCE_RANGES];
   if (annotation === undefined) return errors;
   const path = `metadata.annotations[${SOURCE_RANGES}]`;
   if (spec.type !== "LoadBalancer") errors.push(forbidden(path, ONLY_LOAD_BALANCER));
   if (old && old.metadata.annotations?.[SOURCE_RANGES] === annotation) return errors;
-  if (annotation.trim() !== "")
-    for (const range of annotation.trim().split(","))
-      errors.push(...isValidCIDRForLegacyField(path, range.trim(), true));
+  if (annotation.trim() === "") return errors;
+  for (const range of annotation.trim().split(","))
+    errors.push(...isValidCIDRForLegacyField(path, range.trim(), /* strict */ true));
   return errors;
 }
 
@@ -168,79 +174,91 @@ function validateLoadBalancerClass(spec: PartialServiceSpec, old?: PartialServic
   return [
     ...errors,
     ...(spec.type === "LoadBalancer"
-      ? validateQualifiedName(spec.loadBalancerClass as string, path)
+      ? validateQualifiedName(spec.loadBalancerClass, path)
       : [forbidden(path, ONLY_LOAD_BALANCER)]),
   ];
 }
 
-function validateTraffic(spec: PartialServiceSpec): FieldError[] {
-  const errors: FieldError[] = [];
+function validateExternalTrafficPolicy(spec: PartialServiceSpec): FieldError[] {
   const policy = spec.externalTrafficPolicy ?? "";
-  const externalPolicyPath = "spec.externalTrafficPolicy";
-  if (!externallyAccessible(spec)) {
-    if (policy)
-      errors.push(invalid(externalPolicyPath, typed(policy), "may only be set for externally-accessible services"));
-  } else errors.push(...validateOneOf(policy, TRAFFIC_POLICIES, externalPolicyPath));
+  const path = "spec.externalTrafficPolicy";
+  if (externallyAccessible(spec)) return validateOneOf(policy, TRAFFIC_POLICIES, path);
+  return policy ? [invalid(path, typed(policy), "may only be set for externally-accessible services")] : [];
+}
 
-  const healthCheckPort = spec.healthCheckNodePort ?? 0;
-  const healthCheckPath = "spec.healthCheckNodePort";
-  if (!needsHealthCheckNodePort(spec)) {
-    if (healthCheckPort !== 0)
-      errors.push(
-        invalid(
-          healthCheckPath,
-          healthCheckPort,
-          "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'",
-        ),
-      );
-  } else if (healthCheckPort === 0) errors.push(required(healthCheckPath));
-  else for (const text of isValidPortNum(healthCheckPort)) errors.push(invalid(healthCheckPath, healthCheckPort, text));
+function validateHealthCheckNodePort(spec: PartialServiceSpec): FieldError[] {
+  const port = spec.healthCheckNodePort ?? 0;
+  const path = "spec.healthCheckNodePort";
+  const isNeeded = needsHealthCheckNodePort(spec);
+  if (port === 0) return isNeeded ? [required(path)] : [];
+  if (isNeeded) return isValidPortNum(port).map((text) => invalid(path, port, text));
+  return [invalid(path, port, "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'")];
+}
 
-  const internalPolicyPath = "spec.internalTrafficPolicy";
-  if (!isSet(spec.internalTrafficPolicy)) {
-    if (["NodePort", "LoadBalancer", "ClusterIP"].includes(spec.type ?? "")) errors.push(required(internalPolicyPath));
-  } else if (!TRAFFIC_POLICIES.includes(spec.internalTrafficPolicy as string))
-    errors.push(notSupported(internalPolicyPath, spec.internalTrafficPolicy, TRAFFIC_POLICIES));
-  if (isSet(spec.trafficDistribution) && !TRAFFIC_DISTRIBUTIONS.includes(spec.trafficDistribution as string))
-    errors.push(notSupportedText("spec.trafficDistribution", spec.trafficDistribution ?? "", TRAFFIC_DISTRIBUTIONS));
-  return errors;
+function validateInternalTrafficPolicy({ type, internalTrafficPolicy: policy }: PartialServiceSpec): FieldError[] {
+  const path = "spec.internalTrafficPolicy";
+  if (isSet(policy)) return TRAFFIC_POLICIES.includes(policy) ? [] : [notSupported(path, policy, TRAFFIC_POLICIES)];
+  return ["NodePort", "LoadBalancer", "ClusterIP"].includes(type ?? "") ? [required(path)] : [];
+}
+
+function validateTrafficDistribution({ trafficDistribution }: PartialServiceSpec): FieldError[] {
+  if (!isSet(trafficDistribution) || TRAFFIC_DISTRIBUTIONS.includes(trafficDistribution)) return [];
+  return [notSupportedText("spec.trafficDistribution", trafficDistribution, TRAFFIC_DISTRIBUTIONS)];
+}
+
+function validateTopologyAnnotations(object: Service): FieldError[] {
+  const { [TOPOLOGY_HINTS]: hints, [TOPOLOGY_MODE]: mode } = object.metadata.annotations ?? {};
+  if (mode === undefined || hints === undefined || mode === hints) return [];
+  return [
+    invalid(
+      `metadata.annotations[${TOPOLOGY_MODE}]`,
+      mode,
+      `must match annotations[${TOPOLOGY_HINTS}] when both are specified`,
+    ),
+  ];
+}
+
+function validatePorts(spec: PartialServiceSpec): FieldError[] {
+  const seenNames = new Set<string>();
+  const ports = portsOf(spec);
+  return ports.flatMap((port, i) => validatePort(port, ports.length > 1, seenNames, `spec.ports[${i}]`));
+}
+
+function validateExternalIPs(spec: PartialServiceSpec, old: Service | undefined): FieldError[] {
+  return (spec.externalIPs ?? []).flatMap((ip, i) => {
+    const path = `spec.externalIPs[${i}]`;
+    const formatErrors = isValidIPForLegacyField(path, ip, /* strict */ true, old?.spec?.externalIPs ?? []);
+    return formatErrors.length > 0 ? formatErrors : validateEndpointIP(ip, path);
+  });
+}
+
+function validateAllocateNodePorts(spec: PartialServiceSpec): FieldError[] {
+  const isFieldSet = isSet(spec.allocateLoadBalancerNodePorts);
+  if (spec.type === "LoadBalancer") return isFieldSet ? [] : [required("allocateLoadBalancerNodePorts")];
+  return isFieldSet ? [forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER)] : [];
 }
 
 /** Validates everything except metadata; runs after allocation. */
 export function validateService(object: Service, old?: Service): FieldError[] {
   const spec: PartialServiceSpec = object.spec ?? {};
-  const errors: FieldError[] = [];
-  const { [TOPOLOGY_HINTS]: hints, [TOPOLOGY_MODE]: mode } = object.metadata.annotations ?? {};
-  if (mode !== undefined && hints !== undefined && mode !== hints)
-    errors.push(
-      invalid(
-        `metadata.annotations[${TOPOLOGY_MODE}]`,
-        mode,
-        `must match annotations[${TOPOLOGY_HINTS}] when both are specified`,
-      ),
-    );
-  errors.push(...validateType(spec));
-  const seenNames = new Set<string>();
-  const ports = portsOf(spec);
-  for (const [i, port] of ports.entries())
-    errors.push(...validatePort(port, ports.length > 1, seenNames, `spec.ports[${i}]`));
-  errors.push(
+  return [
+    ...validateTopologyAnnotations(object),
+    ...validateType(spec),
+    ...validatePorts(spec),
     ...validateLabels(spec.selector, "spec.selector"),
     ...validateAffinity(spec),
     ...validateClusterIPFields(spec, old?.spec),
-  );
-  for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
-    const path = `spec.externalIPs[${i}]`;
-    const formatErrors = isValidIPForLegacyField(path, ip, true, old?.spec?.externalIPs ?? []);
-    errors.push(...(formatErrors.length > 0 ? formatErrors : validateEndpointIP(ip, path)));
-  }
-  errors.push(...validateOneOf(spec.type, TYPES, "spec.type"));
-  errors.push(...validatePortSet(spec), ...validateSourceRanges(object, spec, old));
-  if (isSet(spec.allocateLoadBalancerNodePorts) && spec.type !== "LoadBalancer")
-    errors.push(forbidden("spec.allocateLoadBalancerNodePorts", ONLY_LOAD_BALANCER));
-  if (spec.type === "LoadBalancer" && !isSet(spec.allocateLoadBalancerNodePorts))
-    errors.push(required("allocateLoadBalancerNodePorts"));
-  return [...errors, ...validateLoadBalancerClass(spec), ...validateTraffic(spec)];
+    ...validateExternalIPs(spec, old),
+    ...validateOneOf(spec.type, TYPES, "spec.type"),
+    ...validatePortSet(spec),
+    ...validateSourceRanges(object, spec, old),
+    ...validateAllocateNodePorts(spec),
+    ...validateLoadBalancerClass(spec),
+    ...validateExternalTrafficPolicy(spec),
+    ...validateHealthCheckNodePort(spec),
+    ...validateInternalTrafficPolicy(spec),
+    ...validateTrafficDistribution(spec),
+  ];
 }
 
 export function validateServiceUpdate(object: Service, old: Service): FieldError[] {
@@ -261,21 +279,24 @@ export function validateServiceUpdate(object: Service, old: Service): FieldError
   return [...errors, ...validateService(object, old)];
 }
 
+function validateIPMode({ ip, ipMode }: LoadBalancerIngress, path: string): FieldError[] {
+  if (!isSet(ipMode)) return ip ? [required(path, "must be specified when `ip` is set")] : [];
+  if (!ip) return [forbidden(path, "may not be specified when `ip` is not set")];
+  return IP_MODES.includes(ipMode) ? [] : [notSupported(path, ipMode, IP_MODES)];
+}
+
 export function validateServiceStatusUpdate(object: Service, old: Service): FieldError[] {
   const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   const ingress: LoadBalancerIngress[] = object.status?.loadBalancer?.ingress ?? [];
   const path = "status.loadBalancer.ingress";
   if (object.spec?.type !== "LoadBalancer" && ingress.length > 0)
     return [...errors, forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
+
   const existing = (old.status?.loadBalancer?.ingress ?? []).flatMap((i: LoadBalancerIngress) => (i.ip ? [i.ip] : []));
   for (const [i, entry] of ingress.entries()) {
     const itemPath = `${path}[${i}]`;
-    if (entry.ip) errors.push(...isValidIPForLegacyField(`${itemPath}.ip`, entry.ip, true, existing));
-    if (!isSet(entry.ipMode)) {
-      if (entry.ip) errors.push(required(`${itemPath}.ipMode`, "must be specified when `ip` is set"));
-    } else if (!entry.ip) errors.push(forbidden(`${itemPath}.ipMode`, "may not be specified when `ip` is not set"));
-    else if (!["Proxy", "VIP"].includes(entry.ipMode as string))
-      errors.push(notSupported(`${itemPath}.ipMode`, entry.ipMode, ["Proxy", "VIP"]));
+    if (entry.ip) errors.push(...isValidIPForLegacyField(`${itemPath}.ip`, entry.ip, /* strict */ true, existing));
+    errors.push(...validateIPMode(entry, `${itemPath}.ipMode`));
     if (!entry.hostname) continue;
     errors.push(...validateDNS1123Subdomain(entry.hostname, `${itemPath}.hostname`));
     if (parseIPSloppy(entry.hostname))
