@@ -326,17 +326,17 @@ export class Checker {
 
   private checkMap(expr: Expr & { kind: "map" }): CelType {
     let keyType: CelType | undefined;
-    let values: CelType | undefined;
+    let valueType: CelType | undefined;
     for (const { key, value, optional } of expr.entries) {
       this.check(key);
       keyType = this.commonType(keyType, this.rawType(key));
       this.check(value);
-      values = this.commonType(
-        values,
+      valueType = this.commonType(
+        valueType,
         optional ? this.checkOptionalElement(value, this.rawType(value)) : this.rawType(value),
       );
     }
-    return mapType(keyType ?? this.newTypeVariable(), values ?? this.newTypeVariable());
+    return mapType(keyType ?? this.newTypeVariable(), valueType ?? this.newTypeVariable());
   }
 
   /** Returns the message type that a declared name stands for. Reports an error if it stands for anything else. */

@@ -219,11 +219,11 @@ function planInvalidSelector(
   baseConditions: AutoscalerConditions,
   now: number,
 ): AutoscalerPlan | undefined {
-  const inactive = (reason: string, message: string): AutoscalerConditions =>
+  const inactiveConditionsFor = (reason: string, message: string): AutoscalerConditions =>
     setCondition(baseConditions, ["ScalingActive", "False", reason, message], now);
   const fault = target.selectorFault;
   if (target.selector === "") {
-    const conditions = inactive("InvalidSelector", "the HPA target's scale is missing a selector");
+    const conditions = inactiveConditionsFor("InvalidSelector", "the HPA target's scale is missing a selector");
     return planFailure(
       hpa,
       buildStatus(hpa, target.replicas, 0, conditions),
@@ -232,7 +232,7 @@ function planInvalidSelector(
     );
   }
   if (!fault) return undefined;
-  const conditions = inactive(fault.reason, fault.message);
+  const conditions = inactiveConditionsFor(fault.reason, fault.message);
   return planFailure(
     hpa,
     buildStatus(hpa, target.replicas, 0, conditions),

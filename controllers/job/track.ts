@@ -167,12 +167,12 @@ export function planTracking(
     recordOutcome(pod, isFailed);
     if (batch.isFull) break;
   }
-  const hasMore = podsToRelease.length > 0 && batch.isFull;
+  const mayHaveMorePods = podsToRelease.length > 0 && batch.isFull;
 
   let status = withUncountedPods(countedStatus, batch);
   if (isIndexed(job) && survey.indexes) status = withIndexes(status, survey.indexes, batch.succeededIndexes);
   const [statusWithCondition, final] = addInterimCondition(status, finishCondition, now);
-  return { status: statusWithCondition, podsToRelease, ...(final ? { final } : {}), hasMore };
+  return { status: statusWithCondition, podsToRelease, ...(final ? { final } : {}), hasMore: mayHaveMorePods };
 }
 
 /** Records the succeeded and failed indexes of an Indexed Job. Returns `status` itself if nothing changes. */

@@ -36,7 +36,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
     );
     /** Fills in the token data of a Secret, or deletes the Secret if its ServiceAccount is gone. */
 
-    async function populateSecret(secret: Secret): Promise<void> {
+    async function syncTokenSecret(secret: Secret): Promise<void> {
       const { namespace = "", name = "", uid, resourceVersion } = secret.metadata;
       const account = accountInformer.get(namespace, accountOf(secret));
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
@@ -64,7 +64,7 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       const secret = secretInformer.get(namespace, name);
       try {
         if (account !== undefined) await removeSecretReference(namespace, name, account);
-        else if (secret && isTokenSecret(secret)) await populateSecret(secret);
+        else if (secret && isTokenSecret(secret)) await syncTokenSecret(secret);
       } catch (error) {
         if (!isNotFound(error) && !isConflict(error)) throw error;
       }

@@ -163,7 +163,7 @@ export function callCost({ name, overloads, member }: Callee): Cost {
 
 /** Returns the cost of an operator or standard function. `onlyOverload` is set if exactly one overload matches. */
 function standardCallCost(name: string, onlyOverload: Overload | undefined, member: boolean): Cost {
-  const kind = onlyOverload?.args[0]?.kind;
+  const firstArgumentKind = onlyOverload?.args[0]?.kind;
   switch (name) {
     case "_==_":
       return equalityCost;
@@ -181,18 +181,18 @@ function standardCallCost(name: string, onlyOverload: Overload | undefined, memb
     case "strings.quote":
       return traversalCost;
     case "bytes":
-      return kind === "string" ? traversalCost : 1;
+      return firstArgumentKind === "string" ? traversalCost : 1;
     case "string":
-      return kind === "bytes" ? traversalCost : 1;
+      return firstArgumentKind === "bytes" ? traversalCost : 1;
     case "@in":
       return onlyOverload?.args[1]?.kind === "list" ? (_, list) => sizeOf(list) : 1;
     case "_<_":
     case "_<=_":
     case "_>_":
     case "_>=_":
-      return isText(kind) ? comparisonCost : 1;
+      return isText(firstArgumentKind) ? comparisonCost : 1;
     case "_+_":
-      return isText(kind) ? (a, b) => Math.ceil((sizeOf(a) + sizeOf(b)) * STRING_FACTOR) : concatCost;
+      return isText(firstArgumentKind) ? (a, b) => Math.ceil((sizeOf(a) + sizeOf(b)) * STRING_FACTOR) : concatCost;
     case "matches":
       return member ? (text, regex) => regexMatchCost(text, sizeOf(regex)) : 1;
     case "contains":

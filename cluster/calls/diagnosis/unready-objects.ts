@@ -38,21 +38,21 @@ const explainIfExists = (context: CallContext, target: ObjectTarget): Promise<Ex
 /** Explains each blocked workload, pod and claim, unless another entry of the report already covers it. */
 export async function describeUnreadyObjects(context: CallContext): Promise<string[]> {
   /** The keys of the objects that earlier report entries mention. */
-  const mentioned = new Set<string>();
+  const mentionedKeys = new Set<string>();
   /** The UIDs of the objects already reported, and of their dependents. */
-  const covered = new Set<string | undefined>();
+  const coveredUids = new Set<string | undefined>();
   const entries: string[] = [];
   for (const kind of KINDS.map((resource) => resolveKind(context.kinds, resource))) {
     for (const { metadata } of context.informers.informer(kind).list()) {
       const { namespace = "", name = "", uid, ownerReferences = [] } = metadata;
-      const isOwnerCovered = ownerReferences.some((owner) => owner.controller && covered.has(owner.uid));
-      if (isOwnerCovered) covered.add(uid);
-      if (covered.has(uid) || mentioned.has(keyOf({ kind: kind.kind, namespace, name }))) continue;
+      const isOwnerCovered = ownerReferences.some((owner) => owner.controller && coveredUids.has(owner.uid));
+      if (isOwnerCovered) coveredUids.add(uid);
+      if (coveredUids.has(uid) || mentionedKeys.has(keyOf({ kind: kind.kind, namespace, name }))) continue;
 
       const explanation = await explainIfExists(context, { kind, namespace, name });
       if (!explanation?.reasons.length) continue;
-      covered.add(uid);
-      for (const key of dependencyKeys(explanation.reasons)) mentioned.add(key);
+      coveredUids.add(uid);
+      for (const key of dependencyKeys(explanation.reasons)) mentionedKeys.add(key);
       entries.push(await formatExplanation(context, explanation));
     }
   }

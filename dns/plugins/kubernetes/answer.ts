@@ -64,7 +64,7 @@ interface ZoneQuery {
   /** The zone, in the client's casing. */
   readonly zone: string;
   /** All labels of a name under in-addr.arpa or ip6.arpa. Undefined for other names. */
-  readonly reverse: readonly string[] | undefined;
+  readonly reverseLabels: readonly string[] | undefined;
 }
 
 interface AnswerRecords {
@@ -101,7 +101,7 @@ function matchZone(labels: readonly string[], options: AnswerOptions): ZoneQuery
     name: joinLabels(labels),
     base: lowerLabels.slice(0, zoneStart),
     zone: joinLabels(labels.slice(zoneStart)),
-    reverse: isReverseName ? lowerLabels : undefined,
+    reverseLabels: isReverseName ? lowerLabels : undefined,
   };
 }
 
@@ -205,7 +205,7 @@ function lookup(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): reado
   if (kind !== "svc" && kind !== "pod") return undefined;
   if (base.length === 1) return [];
   // The longest form has five labels. The namespace is always second to last.
-  if (base.length > 5 || query.reverse || !zone.hasNamespace(base[base.length - 2])) return undefined;
+  if (base.length > 5 || query.reverseLabels || !zone.hasNamespace(base[base.length - 2])) return undefined;
   if (kind === "pod") return findPodTargets(query, zone, options);
   return base.length === 2 ? [] : findServiceTargets(query, zone);
 }
@@ -320,7 +320,7 @@ function srvRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): A
 }
 
 function ptrRecords(query: ZoneQuery, zone: ZoneView, options: AnswerOptions): AnswerRecords | NoSuchName {
-  const address = query.reverse && reverseAddress(query.reverse);
+  const address = query.reverseLabels && reverseAddress(query.reverseLabels);
   // A name that does not encode an IP address has no PTR record. Look it up only to choose between NODATA and NXDOMAIN.
   if (address === undefined) return lookup(query, zone, options) && { answers: [] };
   const [service] = zone.servicesAt(address);

@@ -78,7 +78,7 @@ export class QuotedScalar {
           cursor.skipLineBreak();
           return "escaped";
         }
-        this.value += this.escape();
+        this.value += this.readEscape();
       } else {
         return code === quote ? "quote" : "line";
       }
@@ -99,7 +99,7 @@ export class QuotedScalar {
   }
 
   /** Consumes an escape sequence, and returns its character. */
-  private escape(): string {
+  private readEscape(): string {
     const { cursor } = this;
     const { text } = cursor;
     const letter = text[cursor.offset];
