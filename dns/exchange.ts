@@ -47,32 +47,48 @@ const ID_BYTES = 2;
 /** The header offset of the number of additional records. */
 const ADDITIONAL_COUNT_OFFSET = 10;
 
+/** Encoded responses, which are valid for one generation of the cluster's DNS data and one Corefile. */
+class EncodedAnswerCache {
+  #answers = new Map<string, CachedAnswer>();
+  #bytes = 0;
+  #blocks: Blocks | undefined;
+  /** The generation of the DNS data from which the answers were computed. Undefined before the first query. */
+  generation: number | undefined;
+
+  clearIfStaleOrFull(generation: number, blocks: Blocks): void {
+    const isStale = this.generation !== generation || this.#blocks !== blocks;
+    const isFull = this.#answers.size >= MAX_CACHED_ANSWERS || this.#bytes >= MAX_CACHED_BYTES;
+    if (!isStale && !isFull) return;
+    this.#answers = new Map();
+    this.#bytes = 0;
+    this.generation = generation;
+    this.#blocks = blocks;
+  }
+
+  get(key: string): CachedAnswer | undefined {
+    return this.#answers.get(key);
+  }
+
+  /** Caches `reply`, the encoded form of `answer`, if it can be prepared for reuse. */
+  store(key: string, reply: Buffer, answer: DnsAnswer, series: ExchangeSeries): void {
+    const prepared = prepare(reply, { shuffle: answer.shuffle ?? false, ages: answer.aging !== undefined });
+    if (!prepared) return;
+    const replaced = this.#answers.get(key);
+    this.#answers.set(key, { ...prepared, series, aging: answer.aging });
+    this.#bytes += replaced ? reply.length - replaced.bytes.length : reply.length + key.length;
+  }
+}
+
 /**
  * Creates the DNS message handler. It caches encoded responses under the query's bytes without the ID, so a repeated
  * query need not be parsed. An answer marked `fixed` is reused until the cluster's DNS data changes. An answer from the
  * `cache` plugin is reused until it expires. All other queries go through the plugins.
  */
 export function createExchange({ blocks, generation, metrics, server, random }: ExchangeOptions): DnsExchange {
-  let cache = new Map<string, CachedAnswer>();
-  let cachedBytes = 0;
-  let cachedBlocks: Blocks | undefined;
-  let cachedGeneration = -1;
-
-  /** Returns the response cache, after clearing it if it is stale or full. */
-  const getOrResetCache = (): Map<string, CachedAnswer> => {
-    if (
-      cachedGeneration !== generation() ||
-      cachedBlocks !== blocks() ||
-      cache.size >= MAX_CACHED_ANSWERS ||
-      cachedBytes >= MAX_CACHED_BYTES
-    ) {
-      cache = new Map();
-      cachedBytes = 0;
-      cachedGeneration = generation();
-      cachedBlocks = blocks();
-    }
-    return cache;
-  };
+  const cache = new EncodedAnswerCache();
+  /** Whether both the cache and the DNS data are still at this generation. */
+  const isCurrentGeneration = (value: number | undefined): boolean =>
+    value === cache.generation && value === generation();
 
   const seriesOf = ({ transport, question, edns }: DnsRequest, route: DnsRoute, answer: DnsAnswer): ExchangeSeries =>
     metrics.series({
@@ -90,7 +106,8 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
   return (bytes, transport, peer) => {
     const startedAt = performance.now();
     const key = bytes.toString("latin1", ID_BYTES) + transport;
-    const cached = getOrResetCache().get(key);
+    cache.clearIfStaleOrFull(generation(), blocks());
+    const cached = cache.get(key);
     // `ttl` is undefined if the cached answer has expired, or if its TTL does not count down.
     const ttl = cached?.aging?.remainingTtl();
     if (cached && (ttl !== undefined || !cached.aging)) {
@@ -98,32 +115,23 @@ export function createExchange({ blocks, generation, metrics, server, random }: 
       cached.series.observe(bytes.length, reply.length, (performance.now() - startedAt) / 1000);
       return reply;
     }
+
     const incoming = parseQuery(bytes, transport, blocks().anyClass);
     if (!incoming?.query) return incoming?.reply;
     const { query } = incoming;
     const request = toDnsRequest(query, bytes, transport, peer);
     const route = blocks().route(request.name, query.question.type);
-    const queryGeneration = cachedGeneration;
+    const queryGeneration = cache.generation;
+
     const encodeAndCache = (answer: DnsAnswer): Buffer => {
       const reply = encodeResponse(query, answer.shuffle ? shuffleAnswer(answer, random) : answer);
       const series = seriesOf(request, route, answer);
       series.observe(bytes.length, reply.length, (performance.now() - startedAt) / 1000);
-      if (
-        (answer.fixed || answer.aging) &&
-        isCacheableQuery(bytes) &&
-        queryGeneration === cachedGeneration &&
-        cachedGeneration === generation()
-      ) {
-        const prepared = prepare(reply, { shuffle: answer.shuffle ?? false, ages: answer.aging !== undefined });
-        if (prepared) {
-          const replaced = cache.get(key);
-          cache.set(key, { ...prepared, series, aging: answer.aging });
-          cachedBytes += replaced ? reply.length - replaced.bytes.length : reply.length + key.length;
-        }
-      }
+      const isReusable = (answer.fixed || answer.aging) && isCacheableQuery(bytes);
+      if (isReusable && isCurrentGeneration(queryGeneration)) cache.store(key, reply, answer, series);
       return reply;
     };
-    // an error in one query must not end the server
+    // An error in one query must not stop the server.
     const encodeFailure = (error: unknown): Buffer => {
       metrics.countPanic();
       return encodeAndCache(emptyAnswer(RCODE.SERVFAIL, { error: String(error) }));

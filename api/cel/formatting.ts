@@ -59,29 +59,34 @@ function findUnsupported(expr: Expr, kinds: readonly TypeKind[], deep: boolean, 
   else if (expr.kind === "map") parts = expr.entries.flatMap((entry) => [entry.key, entry.value]);
   else parts = [];
   for (const part of parts) {
-    const unsupported = findUnsupported(part, kinds, true, checker);
+    const unsupported = findUnsupported(part, kinds, deep, checker);
     if (unsupported) return unsupported;
   }
   return undefined;
 }
 
+const parseError = (reason: string): FormatStringError =>
+  new FormatStringError(`could not parse formatting clause: ${reason}`);
+
+/** Checks the precision at the start of a clause, such as `.2` in `.2f`. Returns its length, or 0 if there is none. */
+function checkPrecision(text: string): number {
+  if (text[0] !== ".") return 0;
+  const digits = /^[0-9]*/.exec(text.slice(1))?.[0] ?? "";
+  const length = 1 + digits.length;
+  if (length >= text.length)
+    throw parseError("error while parsing precision: could not find end of precision specifier");
+  if (digits !== "" && Number(digits) <= Number.MAX_SAFE_INTEGER) return length;
+
+  const atoiError = digits === "" ? "invalid syntax" : "value out of range";
+  throw parseError(
+    `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${atoiError}`,
+  );
+}
+
 /** Checks the formatting clause that follows a percent sign, and returns the clause's length. */
 function checkClause(text: string, arg: Expr, checker: Checker): number {
-  const parseError = (reason: string): FormatStringError =>
-    new FormatStringError(`could not parse formatting clause: ${reason}`);
-  let i = 0;
-  if (text[0] === ".") {
-    const digits = /^[0-9]*/.exec(text.slice(1))?.[0] ?? "";
-    i = 1 + digits.length;
-    if (i >= text.length) throw parseError("error while parsing precision: could not find end of precision specifier");
-    const atoiError =
-      digits === "" ? "invalid syntax" : Number(digits) > Number.MAX_SAFE_INTEGER ? "value out of range" : undefined;
-    if (atoiError)
-      throw parseError(
-        `error while parsing precision: error while converting precision to integer: strconv.Atoi: parsing ${quote(digits)}: ${atoiError}`,
-      );
-  }
-  const letter = text[i];
+  const precisionLength = checkPrecision(text);
+  const letter = text[precisionLength];
   const clause = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
   if (!clause) throw parseError(`unrecognized formatting clause "${letter}"`);
   const [typeErrorText, allowedKinds] = clause;
@@ -91,10 +96,10 @@ function checkClause(text: string, arg: Expr, checker: Checker): number {
       `error during formatting: ${typeErrorText}, was given ${checker.typeOf(unsupported).name}`,
       unsupported.offset,
     );
-  return i + 1;
+  return precisionLength + 1;
 }
 
-/** Counts the arguments that a format string consumes. */
+/** Checks each clause of a format string against its argument. Returns the number of arguments consumed. */
 function countArguments(text: string, args: readonly Expr[], checker: Checker): number {
   let count = 0;
   for (let i = 0; i < text.length; ) {

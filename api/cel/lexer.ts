@@ -34,31 +34,41 @@ const ESCAPES: readonly RegExp[] = [
   /^U[0-9a-fA-F]{8}/,
 ];
 
-/**
- * Returns the end of the string literal at `start`. For an invalid literal, returns the bitwise complement of the
- * position of the first bad character.
- */
-function endOfString(source: CelSource, start: number, raw: boolean): number {
+/** The length of the longest escape sequence, `UXXXXXXXX`, without its backslash. */
+const MAX_ESCAPE_LENGTH = 9;
+/** How many characters are examined to match a number or a symbol. */
+const LOOKAHEAD = 512;
+
+/** The result of scanning for one token: its type and end, or the position of the first character that does not fit. */
+type CelTokenScan = { readonly type: CelTokenKind; readonly end: number } | { readonly errorOffset: number };
+
+interface CelStringStyle {
+  readonly type: "STRING" | "BYTES";
+  /** Whether backslashes are ordinary characters. */
+  readonly isRaw: boolean;
+  /** One quote, or three. */
+  readonly delimiter: string;
+}
+
+/** Scans a string or bytes literal from `start`, which follows its opening delimiter. */
+function scanStringBody(source: CelSource, start: number, { type, isRaw, delimiter }: CelStringStyle): CelTokenScan {
   const { chars } = source;
-  const quote = chars[start];
-  const isTripleQuoted = chars[start + 1] === quote && chars[start + 2] === quote;
-  const stopsAt = (i: number): boolean =>
-    isTripleQuoted ? chars[i] === quote && chars[i + 1] === quote && chars[i + 2] === quote : chars[i] === quote;
-  let i = start + (isTripleQuoted ? 3 : 1);
+  const isSingleLine = delimiter.length === 1;
+  let i = start;
   while (i < chars.length) {
-    if (stopsAt(i)) return i + (isTripleQuoted ? 3 : 1);
     const char = chars[i];
-    if (!isTripleQuoted && (char === "\n" || char === "\r")) break;
-    if (char === "\\" && !raw) {
-      // The longest escape sequence, `UXXXXXXXX`, has nine characters.
-      const rest = source.slice(i + 1, i + 10);
-      const sequence = ESCAPES.map((pattern) => pattern.exec(rest)?.[0]).find((match) => match !== undefined);
-      if (sequence === undefined) return isTripleQuoted ? start + 2 : ~findEscapeError(rest, i + 1);
-      i += 1 + sequence.length;
-    } else i++;
+    if (char === delimiter[0] && source.slice(i, i + delimiter.length) === delimiter)
+      return { type, end: i + delimiter.length };
+    if (isSingleLine && (char === "\n" || char === "\r")) break;
+    i++;
+    if (char !== "\\" || isRaw) continue;
+
+    const rest = source.slice(i, i + MAX_ESCAPE_LENGTH);
+    const sequence = ESCAPES.map((pattern) => pattern.exec(rest)?.[0]).find((match) => match !== undefined);
+    if (sequence === undefined) return { errorOffset: findEscapeError(rest, i) };
+    i += sequence.length;
   }
-  // An unterminated triple quote lexes as an empty string, followed by a quote.
-  return isTripleQuoted ? start + 2 : ~i;
+  return { errorOffset: i };
 }
 
 /** Returns the position within an escape sequence at which it becomes invalid. */
@@ -67,14 +77,71 @@ function findEscapeError(rest: string, offset: number): number {
   return offset + validPrefix.length;
 }
 
-/**
- * Scans a string or bytes literal, if one starts at `offset`. `end` is negative for an invalid literal (see
- * `endOfString`).
- */
-function readString(source: CelSource, offset: number): { end: number; bytes: boolean } | undefined {
+/** Scans a string or bytes literal, if one starts at `offset`. */
+function scanString(source: CelSource, offset: number): CelTokenScan | undefined {
+  // The opening quote may follow a `b` for bytes and an `r` for a raw literal.
   const prefix = /^(?:[bB]?[rR]?)(?=["'])/.exec(source.slice(offset, offset + 3))?.[0];
   if (prefix === undefined) return undefined;
-  return { end: endOfString(source, offset + prefix.length, /[rR]/.test(prefix)), bytes: /^[bB]/.test(prefix) };
+  const type = /^[bB]/.test(prefix) ? "BYTES" : "STRING";
+  const isRaw = /[rR]/.test(prefix);
+
+  const { chars } = source;
+  const start = offset + prefix.length;
+  const quote = chars[start];
+  const isTripleQuoted = chars[start + 1] === quote && chars[start + 2] === quote;
+  const delimiter = isTripleQuoted ? quote.repeat(3) : quote;
+  const scan = scanStringBody(source, start + delimiter.length, { type, isRaw, delimiter });
+  // If a triple-quoted literal is unterminated or invalid, its first two quotes form an empty literal.
+  return isTripleQuoted && "errorOffset" in scan ? { type, end: start + 2 } : scan;
+}
+
+/** Returns the first position from `start` whose character does not match `pattern`, or the end of the source. */
+function skipMatching({ chars }: CelSource, start: number, pattern: RegExp): number {
+  let end = start;
+  while (end < chars.length && pattern.test(chars[end])) end++;
+  return end;
+}
+
+function scanIdentifierOrKeyword(source: CelSource, offset: number): CelTokenScan {
+  const end = skipMatching(source, offset, /[A-Za-z0-9_]/);
+  const word = source.slice(offset, end);
+  return { type: KEYWORDS.has(word) ? (word as CelTokenKind) : "IDENTIFIER", end };
+}
+
+/** Scans a non-empty identifier in backticks. */
+function scanEscapedIdentifier(source: CelSource, offset: number): CelTokenScan {
+  const nameStart = offset + 1;
+  const nameEnd = skipMatching(source, nameStart, /[A-Za-z0-9_./ -]/);
+  const isValid = source.chars[nameEnd] === "`" && nameEnd > nameStart;
+  return isValid ? { type: "ESC_IDENTIFIER", end: nameEnd + 1 } : { errorOffset: nameEnd };
+}
+
+function scanNumberOrSymbol(source: CelSource, offset: number): CelTokenScan {
+  const rest = source.slice(offset, offset + LOOKAHEAD);
+  const number = NUMBER.exec(rest);
+  if (number) {
+    const [literal, uint, float] = number;
+    const end = offset + literal.length;
+    if (uint !== undefined) return { type: "NUM_UINT", end };
+    return { type: float !== undefined ? "NUM_FLOAT" : "NUM_INT", end };
+  }
+
+  const symbol = SYMBOLS.find((candidate) => rest.startsWith(candidate));
+  if (symbol !== undefined) return { type: symbol as CelTokenKind, end: offset + symbol.length };
+  // A lone `=`, `&` or `|` starts a two-character operator, so the error includes the next character.
+  const char = source.chars[offset];
+  return { errorOffset: char === "=" || char === "&" || char === "|" ? offset + 1 : offset };
+}
+
+function scanToken(source: CelSource, offset: number): CelTokenScan {
+  const stringScan = scanString(source, offset);
+  if (stringScan && "type" in stringScan) return stringScan;
+
+  // The prefix of an invalid string literal, such as `b`, is still a valid identifier.
+  const char = source.chars[offset];
+  if (/[A-Za-z_]/.test(char)) return scanIdentifierOrKeyword(source, offset);
+  if (char === "`") return scanEscapedIdentifier(source, offset);
+  return stringScan ?? scanNumberOrSymbol(source, offset);
 }
 
 /** Splits the source into tokens, ending with EOF. */
@@ -82,15 +149,6 @@ export function tokenize(source: CelSource): CelToken[] {
   const result: CelToken[] = [];
   const { chars } = source;
   let i = 0;
-  const push = (type: CelTokenKind, end: number): void => {
-    result.push({ type, text: source.slice(i, end), offset: i });
-    i = end;
-  };
-  const reportAndSkip = (errorOffset: number): void => {
-    source.report(i, `Syntax error: token recognition error at: '${source.slice(i, errorOffset + 1)}'`);
-    source.drop(i, errorOffset + 1);
-    i = errorOffset + 1;
-  };
   while (i < chars.length) {
     const char = chars[i];
     if (/[\t \r\n\f]/.test(char)) {
@@ -101,41 +159,17 @@ export function tokenize(source: CelSource): CelToken[] {
       while (i < chars.length && chars[i] !== "\n") i++;
       continue;
     }
-    const stringLiteral = readString(source, i);
-    if (stringLiteral && stringLiteral.end > 0) {
-      push(stringLiteral.bytes ? "BYTES" : "STRING", stringLiteral.end);
-      continue;
+
+    const scan = scanToken(source, i);
+    if ("type" in scan) {
+      result.push({ type: scan.type, text: source.slice(i, scan.end), offset: i });
+      i = scan.end;
+    } else {
+      const end = scan.errorOffset + 1;
+      source.report(i, `Syntax error: token recognition error at: '${source.slice(i, end)}'`);
+      source.drop(i, end);
+      i = end;
     }
-    // Match against a bounded lookahead. The loop below finds the end of a longer identifier.
-    const rest = source.slice(i, i + 512);
-    const word = /^[A-Za-z_][A-Za-z0-9_]*/.exec(rest)?.[0];
-    if (word !== undefined) {
-      let end = i + word.length;
-      while (end < chars.length && /[A-Za-z0-9_]/.test(chars[end])) end++;
-      const identifier = source.slice(i, end);
-      push(KEYWORDS.has(identifier) ? (identifier as CelTokenKind) : "IDENTIFIER", end);
-      continue;
-    }
-    const number = NUMBER.exec(rest);
-    if (number) {
-      const [literal, uint, float] = number;
-      const end = i + literal.length;
-      if (uint !== undefined) push("NUM_UINT", end);
-      else push(float !== undefined ? "NUM_FLOAT" : "NUM_INT", end);
-      continue;
-    }
-    if (char === "`") {
-      let end = i + 1;
-      while (end < chars.length && /[A-Za-z0-9_./ -]/.test(chars[end])) end++;
-      if (chars[end] === "`" && end > i + 1) push("ESC_IDENTIFIER", end + 1);
-      else reportAndSkip(end);
-      continue;
-    }
-    const symbol = SYMBOLS.find((candidate) => rest.startsWith(candidate));
-    if (symbol !== undefined) push(symbol as CelTokenKind, i + symbol.length);
-    else if (stringLiteral) reportAndSkip(~stringLiteral.end);
-    // A lone `=`, `&` or `|` starts a two-character operator, so the error includes the next character.
-    else reportAndSkip(char === "=" || char === "&" || char === "|" ? i + 1 : i);
   }
   result.push({ type: "EOF", text: "", offset: chars.length });
   return result;

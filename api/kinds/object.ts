@@ -35,7 +35,9 @@ export interface KubeObject {
 
 /** Replaces all fields of `object` in place. */
 export function overwriteObject(object: Unstructured, content: ApiObject): void {
-  for (const key of Object.keys(object)) if (!(key in content)) delete object[key];
+  for (const key of Object.keys(object)) {
+    if (!(key in content)) delete object[key];
+  }
   Object.assign(object, content);
 }
 

@@ -40,6 +40,8 @@ export const column = (name: string, type: TableColumn["type"], description: str
 const MINUTE = 60;
 const HOUR = 3600;
 
+const unlessZero = (count: number, unit: string): string => (count === 0 ? "" : `${count}${unit}`);
+
 /**
  * Formats a duration with two or three significant figures, such as `5m30s` or `12d`. Source: duration.HumanDuration.
  */
@@ -48,17 +50,21 @@ export function humanDuration(ms: number): string {
   if (seconds < -1) return "<invalid>";
   if (seconds < 0) return "0s";
   if (seconds < 120) return `${seconds}s`;
+
   const minutes = Math.trunc(seconds / MINUTE);
-  if (minutes < 10) return seconds % 60 === 0 ? `${minutes}m` : `${minutes}m${seconds % 60}s`;
+  if (minutes < 10) return `${minutes}m${unlessZero(seconds % 60, "s")}`;
   if (minutes < 180) return `${minutes}m`;
+
   const hours = Math.trunc(seconds / HOUR);
-  if (hours < 8) return minutes % 60 === 0 ? `${hours}h` : `${hours}h${minutes % 60}m`;
+  if (hours < 8) return `${hours}h${unlessZero(minutes % 60, "m")}`;
   if (hours < 48) return `${hours}h`;
+
   const days = Math.trunc(hours / 24);
-  if (hours < 24 * 8) return hours % 24 === 0 ? `${days}d` : `${days}d${hours % 24}h`;
-  if (hours < 24 * 365 * 2) return `${days}d`;
+  if (days < 8) return `${days}d${unlessZero(hours % 24, "h")}`;
+  if (days < 365 * 2) return `${days}d`;
+
   const years = Math.trunc(days / 365);
-  if (hours < 24 * 365 * 8) return days % 365 === 0 ? `${years}y` : `${years}y${days % 365}d`;
+  if (years < 8) return `${years}y${unlessZero(days % 365, "d")}`;
   return `${years}y`;
 }
 

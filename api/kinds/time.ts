@@ -23,9 +23,10 @@ interface Instant {
 function quoted(text: string): string {
   let result = '"';
   for (const byte of Buffer.from(text)) {
-    if (byte === 0x22 || byte === 0x5c) result += `\\${String.fromCharCode(byte)}`;
+    const char = String.fromCharCode(byte);
+    if (char === '"' || char === "\\") result += `\\${char}`;
     else if (byte < 0x20 || byte >= 0x80) result += `\\x${byte.toString(16).padStart(2, "0")}`;
-    else result += String.fromCharCode(byte);
+    else result += char;
   }
   return `${result}"`;
 }
@@ -37,70 +38,106 @@ function quoted(text: string): string {
 const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
 /**
- * Parses a time in the given layout. Like Go's time.Parse, it reads one element at a time, so that an error can name
- * the element that failed.
+ * Reads a time one layout element at a time, like Go's time.Parse, so that an error can name the element that failed.
  */
-function parseInstant(text: string, layout: string): Instant {
-  let rest = text;
-  const parseError = (element: string, input: string): TimeError =>
-    new TimeError(
-      `parsing time ${quoted(text)} as ${quoted(layout)}: cannot parse ${quoted(input)} as ${quoted(element)}`,
-    );
-  const rangeError = (field: string): TimeError => new TimeError(`parsing time ${quoted(text)}: ${field} out of range`);
-  const readDigits = (element: string, maxDigits: number, minDigits = maxDigits): number => {
-    let length = 0;
-    while (length < maxDigits && rest[length] >= "0" && rest[length] <= "9") length++;
-    if (length < minDigits) throw parseError(element, rest);
-    const value = Number(rest.slice(0, length));
-    rest = rest.slice(length);
-    return value;
-  };
-  const expectLiteral = (element: string): void => {
-    if (!rest.startsWith(element)) throw parseError(element, rest);
-    rest = rest.slice(1);
-  };
+class Rfc3339Reader {
+  #rest: string;
 
-  const year = readDigits("2006", 4);
-  expectLiteral("-");
-  const month = readDigits("01", 2);
-  if (month < 1 || month > 12) throw rangeError("month");
-  expectLiteral("-");
-  const day = readDigits("02", 2);
-  expectLiteral("T");
-  const hour = readDigits("15", 2, 1);
-  if (hour > 23) throw rangeError("hour");
-  expectLiteral(":");
-  const minute = readDigits("04", 2);
-  if (minute > 59) throw rangeError("minute");
-  expectLiteral(":");
-  const second = readDigits("05", 2);
-  if (second > 59) throw rangeError("second");
-  let nanos = 0;
-  if (layout === RFC3339_MICRO) {
-    if (rest.length < 7 || !/^[.,]\d{6}/.test(rest)) throw parseError(".000000", rest);
-    nanos = Number(rest.slice(1, 7)) * 1000;
-    rest = rest.slice(7);
-  } else {
+  constructor(
+    private readonly text: string,
+    private readonly layout: string,
+  ) {
+    this.#rest = text;
+  }
+
+  rangeError(field: string): TimeError {
+    return new TimeError(`parsing time ${quoted(this.text)}: ${field} out of range`);
+  }
+
+  /** Reads a number that has at most as many digits as its layout element. */
+  readDigits(element: string, minDigits = element.length): number {
+    const rest = this.#rest;
+    let length = 0;
+    while (length < element.length && rest[length] >= "0" && rest[length] <= "9") length++;
+    if (length < minDigits) throw this.#syntaxError(element);
+    this.#skip(length);
+    return Number(rest.slice(0, length));
+  }
+
+  expectLiteral(element: string): void {
+    if (!this.#rest.startsWith(element)) throw this.#syntaxError(element);
+    this.#skip(element.length);
+  }
+
+  /** Reads the fraction of a second, and returns it in nanoseconds. */
+  readFraction(): number {
+    const requiresMicros = this.layout === RFC3339_MICRO;
     // Go accepts fractional seconds even if the layout has none.
-    const fraction = /^[.,](\d+)/.exec(rest);
-    if (fraction) {
-      nanos = Number(fraction[1].slice(0, 9).padEnd(9, "0"));
-      rest = rest.slice(fraction[0].length);
+    const match = (requiresMicros ? /^[.,](\d{6})/ : /^[.,](\d+)/).exec(this.#rest);
+    if (!match) {
+      if (requiresMicros) throw this.#syntaxError(".000000");
+      return 0;
     }
+    const [fractionText, digits] = match;
+    this.#skip(fractionText.length);
+    return Number(digits.slice(0, 9).padEnd(9, "0"));
   }
-  let offsetMinutes = 0;
-  if (rest.startsWith("Z")) rest = rest.slice(1);
-  else {
-    const zone = /^([-+])(\d\d):(\d\d)/.exec(rest);
-    if (!zone) throw parseError("Z07:00", rest);
+
+  /** Reads the time zone, and returns its offset in minutes east of UTC. */
+  readZoneOffset(): number {
+    if (this.#rest.startsWith("Z")) {
+      this.#skip(1);
+      return 0;
+    }
+    const zone = /^([-+])(\d\d):(\d\d)/.exec(this.#rest);
+    if (!zone) throw this.#syntaxError("Z07:00");
     const [zoneText, sign, zoneHours, zoneMinutes] = zone;
-    if (Number(zoneHours) > 24) throw rangeError("time zone offset hour");
-    if (Number(zoneMinutes) > 60) throw rangeError("time zone offset minute");
-    offsetMinutes = (Number(zoneHours) * 60 + Number(zoneMinutes)) * (sign === "-" ? -1 : 1);
-    rest = rest.slice(zoneText.length);
+    if (Number(zoneHours) > 24) throw this.rangeError("time zone offset hour");
+    if (Number(zoneMinutes) > 60) throw this.rangeError("time zone offset minute");
+    this.#skip(zoneText.length);
+    return (Number(zoneHours) * 60 + Number(zoneMinutes)) * (sign === "-" ? -1 : 1);
   }
-  if (rest) throw new TimeError(`parsing time ${quoted(text)}: extra text: ${quoted(rest)}`);
-  if (day < 1 || day > daysIn(year, month)) throw rangeError("day");
+
+  expectEnd(): void {
+    if (this.#rest) throw new TimeError(`parsing time ${quoted(this.text)}: extra text: ${quoted(this.#rest)}`);
+  }
+
+  #skip(length: number): void {
+    this.#rest = this.#rest.slice(length);
+  }
+
+  #syntaxError(element: string): TimeError {
+    return new TimeError(
+      `parsing time ${quoted(this.text)} as ${quoted(this.layout)}: cannot parse ${quoted(this.#rest)} as ${quoted(element)}`,
+    );
+  }
+}
+
+function parseInstant(text: string, layout: string): Instant {
+  const reader = new Rfc3339Reader(text, layout);
+  const year = reader.readDigits("2006");
+  reader.expectLiteral("-");
+  const month = reader.readDigits("01");
+  if (month < 1 || month > 12) throw reader.rangeError("month");
+  reader.expectLiteral("-");
+  const day = reader.readDigits("02");
+
+  reader.expectLiteral("T");
+  // Only the hour may have a single digit.
+  const hour = reader.readDigits("15", 1);
+  if (hour > 23) throw reader.rangeError("hour");
+  reader.expectLiteral(":");
+  const minute = reader.readDigits("04");
+  if (minute > 59) throw reader.rangeError("minute");
+  reader.expectLiteral(":");
+  const second = reader.readDigits("05");
+  if (second > 59) throw reader.rangeError("second");
+
+  const nanos = reader.readFraction();
+  const offsetMinutes = reader.readZoneOffset();
+  reader.expectEnd();
+  if (day < 1 || day > daysIn(year, month)) throw reader.rangeError("day");
+
   // Set the year with `setUTCFullYear`, because `Date.UTC` would read the years 0 to 99 as 1900 to 1999.
   const date = new Date(0);
   date.setUTCFullYear(year, month - 1, day);
@@ -119,7 +156,7 @@ const DATE_AND_TIME = String.raw`[1-9]\d{3}-(?:${MONTH_AND_DAY.source})T(?:[01]\
 const CANONICAL = new RegExp(`^${DATE_AND_TIME}Z$`);
 const CANONICAL_MICRO = new RegExp(String.raw`^${DATE_AND_TIME}\.\d{6}Z$`);
 
-// a one-entry cache: objects that are written together usually have the same timestamps
+/** A one-entry cache. Objects that are written together usually have the same timestamps. */
 let lastCanonical: string | undefined;
 
 /** Normalizes a metav1.Time to UTC and whole seconds. Returns null for Go's zero time. Throws TimeError. */
@@ -159,6 +196,7 @@ export const parseTime = (text: string): number => Date.parse(text);
 const UNIT_NANOS: Readonly<Record<string, number>> = {
   ns: 1,
   us: 1e3,
+  // Two characters that look alike: the micro sign and the Greek letter mu.
   µs: 1e3,
   μs: 1e3,
   ms: 1e6,
@@ -179,7 +217,7 @@ export function parseDuration(text: string): number {
     const number = /^(?:\d+(?:\.\d*)?|\.\d+)/.exec(rest);
     if (!number) throw invalidError();
     rest = rest.slice(number[0].length);
-    const unit = (/^[^\d.]+/.exec(rest) ?? [""])[0];
+    const unit = /^[^\d.]+/.exec(rest)?.[0];
     if (!unit) throw new TimeError(`time: missing unit in duration ${quoted(text)}`);
     if (!Object.hasOwn(UNIT_NANOS, unit))
       throw new TimeError(`time: unknown unit ${quoted(unit)} in duration ${quoted(text)}`);

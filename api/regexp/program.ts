@@ -31,6 +31,9 @@ const isAnchored = (node: RegExpNode): boolean => {
   return node.op === "repeat" && node.min > 0 && isAnchored(node.sub);
 };
 
+/** The index of the step that ends a successful match. */
+const MATCH_STEP = 0;
+
 /**
  * Compiles a syntax tree into a list of steps. It works backwards from the end of the pattern, so that the index of
  * each step's successor is already known. Source: Go's regexp/syntax/compile.go, simplify.go.
@@ -43,34 +46,37 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
    */
   const emit = (step: RegExpInstruction): number => steps.push(step) - 1;
 
-  const compileLoop = (sub: RegExpNode, greedy: boolean, next: number): number => {
+  const compileOptional = (body: number, greedy: boolean, next: number): number =>
+    emit(greedy ? { op: "split", first: body, second: next } : { op: "split", first: next, second: body });
+
+  /**
+   * Compiles a split step and a body that returns to it. Starting at the split gives `x*`, and starting at the body
+   * gives `x+`.
+   */
+  const compileLoop = (sub: RegExpNode, greedy: boolean, next: number): { splitIndex: number; body: number } => {
     const split = { op: "split" as const, first: next, second: next };
     const splitIndex = emit(split);
     const body = compileNode(sub, splitIndex);
     if (greedy) split.first = body;
     else split.second = body;
-    return splitIndex;
+    return { splitIndex, body };
   };
-  const compileOptional = (body: number, greedy: boolean, next: number): number =>
-    emit(greedy ? { op: "split", first: body, second: next } : { op: "split", first: next, second: body });
 
-  const compileRepeat = ({ sub, min, max, greedy }: RegExpNode & { op: "repeat" }, next: number): number => {
+  const compileUnboundedRepeat = ({ sub, min, greedy }: RegExpNode & { op: "repeat" }, next: number): number => {
+    const { splitIndex, body } = compileLoop(sub, greedy, next);
+    // If `x` can match the empty string, `x*` is compiled as `(x+)?`, so that an empty iteration ends the loop.
+    if (min === 0) return isNullable(sub) ? compileOptional(body, greedy, next) : splitIndex;
+    // The loop's body is one of the required copies: `x{3,}` becomes `xxx+`.
+    let entry = body;
+    for (let i = 1; i < min; i++) entry = compileNode(sub, entry);
+    return entry;
+  };
+
+  const compileBoundedRepeat = ({ sub, min, max, greedy }: RegExpNode & { op: "repeat" }, next: number): number => {
     let entry = next;
-    let requiredCopies = min;
-    if (max === Number.POSITIVE_INFINITY) {
-      // A loop is a split step and a body. Starting at the split gives `x*`, and starting at the body gives `x+`. If
-      // `x` can match the empty string, `x*` is compiled as `(x+)?`, so that an empty iteration ends the loop.
-      const split = compileLoop(sub, greedy, next);
-      if (min === 0 && !isNullable(sub)) return split;
-      const step = steps[split] as { first: number; second: number };
-      entry = greedy ? step.first : step.second;
-      if (min === 0) return compileOptional(entry, greedy, next);
-      requiredCopies = min - 1;
-    } else {
-      // Nest the optional copies: `x{1,3}` becomes `x(x(x)?)?`.
-      for (let i = min; i < max; i++) entry = compileOptional(compileNode(sub, entry), greedy, next);
-    }
-    for (let i = 0; i < requiredCopies; i++) entry = compileNode(sub, entry);
+    // Nest the optional copies: `x{1,3}` becomes `x(x(x)?)?`.
+    for (let i = min; i < max; i++) entry = compileOptional(compileNode(sub, entry), greedy, next);
+    for (let i = 0; i < min; i++) entry = compileNode(sub, entry);
     return entry;
   };
 
@@ -81,15 +87,18 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
       case "place":
         return emit({ op: "place", place: node.place, next });
       case "repeat":
-        return compileRepeat(node, next);
+        return node.max === Number.POSITIVE_INFINITY
+          ? compileUnboundedRepeat(node, next)
+          : compileBoundedRepeat(node, next);
       case "concat":
         return node.subs.reduceRight((after, sub) => compileNode(sub, after), next);
       case "alternate": {
-        const [last, ...others] = node.subs.map((sub) => compileNode(sub, next)).reverse() as [number, ...number[]];
-        return others.reduce((second, first) => emit({ op: "split", first, second }), last);
+        const branches = node.subs.map((sub) => compileNode(sub, next));
+        return branches.reduceRight((second, first) => emit({ op: "split", first, second }));
       }
     }
   };
-  const start = compileNode(root, 0);
+
+  const start = compileNode(root, MATCH_STEP);
   return { steps, start, anchored: isAnchored(root) };
 }

@@ -34,6 +34,9 @@ export function negateRanges(ranges: Ranges): Ranges {
   return result;
 }
 
+/**
+ * Whether a set contains a code point. Uses a binary search, in which range `n` is at the indexes `2n` and `2n + 1`.
+ */
 export function includes(ranges: Ranges, rune: number): boolean {
   if (ranges.length === 2) return rune >= ranges[0] && rune <= ranges[1];
   let low = 0;
@@ -92,20 +95,25 @@ const singleCodePoint = (text: string, otherwise: number): number => {
   return text.length === (rune > 0xffff ? 2 : 1) ? rune : otherwise;
 };
 
+function* codePointsIn(ranges: Ranges): Generator<number> {
+  for (let i = 0; i < ranges.length; i += 2) {
+    for (let rune = ranges[i]; rune <= ranges[i + 1]; rune++) yield rune;
+  }
+}
+
 /** Builds the case-folding table, by grouping the characters that have the same lowercase form after uppercasing. */
 function buildCaseFoldTable(): ReadonlyMap<number, readonly number[]> {
   const groups = new Map<number, number[]>();
   const cased = scanProperty("\\p{Changes_When_Casemapped}+") as Ranges;
-  for (let i = 0; i < cased.length; i += 2)
-    for (let rune = cased[i]; rune <= cased[i + 1]; rune++) {
-      // Go does not case-fold the Turkish dotted I and dotless i.
-      if (rune === 0x130 || rune === 0x131) continue;
-      const upper = singleCodePoint(String.fromCodePoint(rune).toUpperCase(), rune);
-      const lower = singleCodePoint(String.fromCodePoint(upper).toLowerCase(), upper);
-      const group = groups.get(lower);
-      if (!group) groups.set(lower, lower === rune ? [rune] : [lower, rune]);
-      else if (!group.includes(rune)) group.push(rune);
-    }
+  for (const rune of codePointsIn(cased)) {
+    // Go does not case-fold the Turkish dotted I and dotless i.
+    if (rune === 0x130 || rune === 0x131) continue;
+    const upper = singleCodePoint(String.fromCodePoint(rune).toUpperCase(), rune);
+    const lower = singleCodePoint(String.fromCodePoint(upper).toLowerCase(), upper);
+    const group = groups.get(lower);
+    if (!group) groups.set(lower, lower === rune ? [rune] : [lower, rune]);
+    else if (!group.includes(rune)) group.push(rune);
+  }
   return new Map([...groups.values()].flatMap((group) => group.map((rune) => [rune, group])));
 }
 
@@ -135,11 +143,14 @@ export function withCaseVariants(ranges: Ranges): Ranges {
     const high = Math.min(ranges[i + 1], LAST_FOLDED);
     // A range that covers all cased characters already contains their variants.
     if (low === FIRST_FOLDED && high === LAST_FOLDED) continue;
-    for (let rune = low; rune <= high; rune++) for (const other of caseVariants(rune)) result.push(other, other);
+    for (let rune = low; rune <= high; rune++) {
+      for (const variant of caseVariants(rune)) result.push(variant, variant);
+    }
   }
   return normalizeRanges(result);
 }
 
+/** Unicode's general categories, as `abbreviation:name` pairs. */
 const CATEGORIES =
   "L:letter LC:casedletter Lu:uppercaseletter Ll:lowercaseletter Lt:titlecaseletter Lm:modifierletter Lo:otherletter M:mark M:combiningmark Mn:nonspacingmark Mc:spacingmark Me:enclosingmark N:number Nd:decimalnumber Nd:digit Nl:letternumber No:othernumber P:punctuation P:punct Pc:connectorpunctuation Pd:dashpunctuation Ps:openpunctuation Pe:closepunctuation Pi:initialpunctuation Pf:finalpunctuation Po:otherpunctuation S:symbol Sm:mathsymbol Sc:currencysymbol Sk:modifiersymbol So:othersymbol Z:separator Zs:spaceseparator Zl:lineseparator Zp:paragraphseparator C:other Cc:control Cc:cntrl Cf:format Cs:surrogate Co:privateuse Cn:unassigned";
 const CATEGORY_BY_NAME = new Map(
@@ -173,6 +184,7 @@ function scanProperty(source: string, scansAllPlanes = false): Ranges | undefine
   } catch {
     return undefined;
   }
+
   const result: number[] = [];
   for (let first = 0; first < MAX_RUNE; first += BLOCK_SIZE) {
     // Skip the block of surrogates.
@@ -180,8 +192,11 @@ function scanProperty(source: string, scansAllPlanes = false): Ranges | undefine
     if (first === SPARSE_PLANES_START && !scansAllPlanes) first = SELECTORS_BLOCK_START;
     const text = String.fromCodePoint(...Array.from({ length: BLOCK_SIZE }, (_, i) => first + i));
     const utf16Width = first > 0xffff ? 2 : 1;
-    for (const match of text.matchAll(pattern))
-      result.push(first + match.index / utf16Width, first + (match.index + match[0].length) / utf16Width - 1);
+    for (const match of text.matchAll(pattern)) {
+      const low = first + match.index / utf16Width;
+      const count = match[0].length / utf16Width;
+      result.push(low, low + count - 1);
+    }
     if (first === SELECTORS_BLOCK_START && !scansAllPlanes) break;
   }
   return normalizeRanges(result);

@@ -74,6 +74,21 @@ interface RegExpGroup {
   readonly flags: RegExpFlags;
 }
 
+interface RegExpRepeatBounds {
+  readonly min: number;
+  /** Infinity for no limit. */
+  readonly max: number;
+}
+
+const BOUNDS_BY_OPERATOR: Readonly<Record<string, RegExpRepeatBounds>> = {
+  "*": { min: 0, max: Number.POSITIVE_INFINITY },
+  "+": { min: 1, max: Number.POSITIVE_INFINITY },
+  "?": { min: 0, max: 1 },
+};
+
+/** The largest finite count of a repetition. */
+const finiteCount = ({ min, max }: RegExpRepeatBounds): number => (max === Number.POSITIVE_INFINITY ? min : max);
+
 const collapse = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode =>
   subs.length === 1 ? subs[0] : { op, subs };
 
@@ -81,8 +96,7 @@ const collapse = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegE
 function maxRepeatCount(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
   if (node.op !== "repeat") return Math.max(1, ...node.subs.map(maxRepeatCount));
-  const repeatCount = node.max === Number.POSITIVE_INFINITY ? node.min : node.max;
-  return node.max === 0 ? 1 : Math.max(1, repeatCount) * maxRepeatCount(node.sub);
+  return node.max === 0 ? 1 : Math.max(1, finiteCount(node)) * maxRepeatCount(node.sub);
 }
 
 /**
@@ -117,8 +131,22 @@ class RegExpParser {
     return rune;
   }
 
+  /** Adds the case variants of a set's characters, if the `i` flag is on. */
+  private applyCaseFlag(ranges: Ranges): Ranges {
+    return this.flags.fold ? withCaseVariants(ranges) : ranges;
+  }
+
+  /**
+   * Returns the characters of a named class, such as `\d`, `\pL` or `[:alpha:]`. Case variants are added before
+   * negating.
+   */
+  private namedClass(ranges: Ranges, isNegated: boolean): Ranges {
+    const foldedRanges = this.applyCaseFlag(ranges);
+    return isNegated ? negateRanges(foldedRanges) : foldedRanges;
+  }
+
   private addLiteral(rune: number): void {
-    this.addClass(this.flags.fold ? withCaseVariants([rune, rune]) : [rune, rune]);
+    this.addClass(this.applyCaseFlag([rune, rune]));
   }
   private addClass(ranges: Ranges): void {
     this.group.items.push({ op: "class", ranges });
@@ -130,55 +158,55 @@ class RegExpParser {
 
   run(): RegExpNode {
     const { text } = this;
-    /** The offset of the previous token if it was a repetition operator, or else -1. */
-    let previousRepeatOffset = -1;
+    /** The offset of the previous token, if it was a repetition operator. */
+    let previousRepeatOffset: number | undefined;
     while (this.position < text.length) {
       const from = this.position;
-      let isRepetition = false;
-      switch (text[from]) {
-        case "(":
-          this.parseGroupStart();
-          break;
-        case "|":
-          this.group.branches.push(collapse(this.group.items, "concat"));
-          this.group.items = [];
-          this.position++;
-          break;
-        case ")":
-          this.closeGroup();
-          break;
-        case "^":
-          this.consumeAssertion(this.flags.lines ? "lineBegin" : "begin", 1);
-          break;
-        case "$":
-          this.consumeAssertion(this.flags.lines ? "lineEnd" : "end", 1);
-          break;
-        case ".":
-          this.addClass(this.flags.dotAll ? ANY : ANY_BUT_NEWLINE);
-          this.position++;
-          break;
-        case "[":
-          this.addClass(this.parseBracketClass());
-          break;
-        case "*":
-        case "+":
-        case "?":
-        case "{":
-          isRepetition = this.parseRepetition(from, previousRepeatOffset);
-          if (!isRepetition) this.addLiteral(this.readRune());
-          break;
-        case "\\":
-          this.parseEscape();
-          break;
-        default:
-          this.addLiteral(this.readRune());
-      }
-      previousRepeatOffset = isRepetition ? from : -1;
+      const bounds = this.readRepeatOperator();
+      if (bounds) this.repeatLastItem(bounds, from, previousRepeatOffset);
+      else this.parseToken();
+      previousRepeatOffset = bounds ? from : undefined;
     }
+
     if (this.outerGroups.length > 0) throw new RegExpError("missing closing )", text);
     const root = this.finishGroup(this.group);
     if (programSize(root) > MAX_SIZE) throw new RegExpError("expression too large", text);
     return root;
+  }
+
+  /** Parses any token other than a repetition operator. */
+  private parseToken(): void {
+    switch (this.text[this.position]) {
+      case "(":
+        this.parseGroupStart();
+        break;
+      case "|":
+        this.group.branches.push(collapse(this.group.items, "concat"));
+        this.group.items = [];
+        this.position++;
+        break;
+      case ")":
+        this.closeGroup();
+        break;
+      case "^":
+        this.consumeAssertion(this.flags.lines ? "lineBegin" : "begin", 1);
+        break;
+      case "$":
+        this.consumeAssertion(this.flags.lines ? "lineEnd" : "end", 1);
+        break;
+      case ".":
+        this.addClass(this.flags.dotAll ? ANY : ANY_BUT_NEWLINE);
+        this.position++;
+        break;
+      case "[":
+        this.addClass(this.parseBracketClass());
+        break;
+      case "\\":
+        this.parseEscape();
+        break;
+      default:
+        this.addLiteral(this.readRune());
+    }
   }
 
   private finishGroup(group: RegExpGroup): RegExpNode {
@@ -207,6 +235,7 @@ class RegExpParser {
       this.position++;
       return;
     }
+    // A named group starts with `(?P<name>` or `(?<name>`.
     const namedGroup = /^\(\?P?</.exec(rest);
     if (namedGroup && rest.length > namedGroup[0].length) {
       const end = rest.indexOf(">");
@@ -245,41 +274,52 @@ class RegExpParser {
     throw new RegExpError("invalid or unsupported Perl syntax", this.text.slice(from, this.position));
   }
 
-  /** Parses a repetition operator. Returns false if the brace is a literal character instead. */
-  private parseRepetition(from: number, previousRepeatOffset: number): boolean {
-    let min = 0;
+  /** Reads a repetition operator, if one comes next. */
+  private readRepeatOperator(): RegExpRepeatBounds | undefined {
+    const char = this.text[this.position];
+    if (char === "{") return this.readRepeatCounts();
+    const bounds = BOUNDS_BY_OPERATOR[char];
+    if (bounds) this.position++;
+    return bounds;
+  }
+
+  /** Reads `{n}`, `{n,}` or `{n,m}`. Returns undefined if the brace is a literal character instead. */
+  private readRepeatCounts(): RegExpRepeatBounds | undefined {
+    const from = this.position;
+    const counts = /^\{(0|[1-9]\d*)(,(0|[1-9]\d*)?)?\}/.exec(this.text.slice(from, from + 10_000));
+    if (!counts) return undefined;
+    this.position += counts[0].length;
+
+    const [, minText, commaPart, maxText] = counts;
+    const min = Number(minText);
     let max = Number.POSITIVE_INFINITY;
-    const char = this.text[from];
-    if (char === "{") {
-      // Matches `{n}`, `{n,}` and `{n,m}`.
-      const counts = /^\{(0|[1-9]\d*)(,(0|[1-9]\d*)?)?\}/.exec(this.text.slice(from, from + 10_000));
-      if (!counts) return false;
-      const [, minText, commaPart, maxText] = counts;
-      min = Number(minText);
-      if (!commaPart) max = min;
-      else if (maxText !== undefined) max = Number(maxText);
-      this.position += counts[0].length;
-      if (min > MAX_REPEAT || (Number.isFinite(max) && (max > MAX_REPEAT || min > max)))
-        throw new RegExpError("invalid repeat count", this.text.slice(from, this.position));
-    } else {
-      if (char === "+") min = 1;
-      if (char === "?") max = 1;
-      this.position++;
-    }
+    if (!commaPart) max = min;
+    else if (maxText !== undefined) max = Number(maxText);
+    if (min > MAX_REPEAT || (Number.isFinite(max) && (max > MAX_REPEAT || min > max)))
+      throw new RegExpError("invalid repeat count", this.text.slice(from, this.position));
+    return { min, max };
+  }
+
+  /** Applies the repetition operator at `from` to the preceding item. Also reads a `?` that follows the operator. */
+  private repeatLastItem(
+    { min, max }: RegExpRepeatBounds,
+    from: number,
+    previousRepeatOffset: number | undefined,
+  ): void {
     let greedy = !this.flags.lazy;
     if (this.text[this.position] === "?") {
       greedy = !greedy;
       this.position++;
     }
-    if (previousRepeatOffset >= 0)
+
+    if (previousRepeatOffset !== undefined)
       throw new RegExpError("invalid nested repetition operator", this.text.slice(previousRepeatOffset, this.position));
     const sub = this.group.items.pop();
     if (!sub) throw new RegExpError("missing argument to repetition operator", this.text.slice(from, this.position));
     const node: RegExpNode = { op: "repeat", sub, min, max, greedy };
-    if (char === "{" && (min >= 2 || (Number.isFinite(max) && max >= 2)) && maxRepeatCount(node) > MAX_REPEAT)
+    if (finiteCount(node) >= 2 && maxRepeatCount(node) > MAX_REPEAT)
       throw new RegExpError("invalid repeat count", this.text.slice(from, this.position));
     this.group.items.push(node);
-    return true;
   }
 
   private parseEscape(): void {
@@ -307,22 +347,22 @@ class RegExpParser {
   /** Reads a class such as `\pL` or `\d`. */
   private parseEscapedClass(): Ranges | undefined {
     if (this.text[this.position] !== "\\") return undefined;
-    const from = this.position;
-    const letter = this.text[from + 1] ?? "";
+    const letter = this.text[this.position + 1] ?? "";
     if (letter in PERL) {
       this.position += 2;
       // An uppercase letter, as in `\D`, negates the class.
       const isNegated = letter < "a";
-      const ranges = PERL[letter.toLowerCase()];
-      const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
-      return isNegated ? negateRanges(foldedRanges) : foldedRanges;
+      return this.namedClass(PERL[letter.toLowerCase()], isNegated);
     }
-    if (letter !== "p" && letter !== "P") return undefined;
+    return letter === "p" || letter === "P" ? this.parseUnicodeClass(letter) : undefined;
+  }
+
+  /** Reads a class such as `\pL` or `\P{Greek}`. Returns undefined if the pattern ends before the name. */
+  private parseUnicodeClass(letter: "p" | "P"): Ranges | undefined {
+    const from = this.position;
+    if (from + 2 >= this.text.length) return undefined;
     this.position += 2;
-    if (this.position >= this.text.length) {
-      this.position = from;
-      return undefined;
-    }
+
     let name = String.fromCodePoint(this.readRune());
     if (name === "{") {
       const end = this.text.indexOf("}", from);
@@ -332,9 +372,9 @@ class RegExpParser {
     }
     const ranges = unicodeClass(name.replace(/^\^/, ""));
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(from, this.position));
-    const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
     // `\P` and `^` each negate the class, so together they cancel out.
-    return (letter === "P") !== name.startsWith("^") ? negateRanges(foldedRanges) : foldedRanges;
+    const isNegated = (letter === "P") !== name.startsWith("^");
+    return this.namedClass(ranges, isNegated);
   }
 
   /** Reads one escaped character. */
@@ -343,25 +383,36 @@ class RegExpParser {
     const invalidEscape = (): RegExpError =>
       new RegExpError("invalid escape sequence", this.text.slice(from, this.position));
     if (this.position >= this.text.length) throw new RegExpError("trailing backslash at end of expression", "");
+
+    // An octal escape has up to three digits. A single digit counts only if it is 0.
     const octal = /^(?:0[0-7]{0,2}|[1-7][0-7]{1,2})/.exec(this.text.slice(this.position, this.position + 3));
     if (octal) {
       this.position += octal[0].length;
       return Number.parseInt(octal[0], 8);
     }
+
     const char = String.fromCodePoint(this.readRune());
     if (char === "x") {
-      const hex = /^(?:([0-9A-Fa-f]{2})|\{([0-9A-Fa-f]+)\})/.exec(this.text.slice(this.position, this.position + 1000));
-      const rune = hex ? Number.parseInt(hex[1] ?? hex[2] ?? "", 16) : MAX_RUNE + 1;
-      if (hex && rune <= MAX_RUNE) {
-        this.position += hex[0].length;
-        return rune;
-      }
+      const rune = this.readHexRune();
+      if (rune !== undefined) return rune;
       this.position += this.invalidEscapeLength();
       throw invalidEscape();
     }
     if (char in ESCAPES) return ESCAPES[char];
+    // Any ASCII character other than a letter or digit stands for itself.
     if (char < "\x80" && !/[A-Za-z0-9]/.test(char)) return char.charCodeAt(0);
     throw invalidEscape();
+  }
+
+  /** Reads the code point after `\x`, such as `41` or `{1F600}`. Reads nothing if it is invalid. */
+  private readHexRune(): number | undefined {
+    const hex = /^(?:([0-9A-Fa-f]{2})|\{([0-9A-Fa-f]+)\})/.exec(this.text.slice(this.position, this.position + 1000));
+    if (!hex) return undefined;
+    const [hexText, twoDigits, bracedDigits] = hex;
+    const rune = Number.parseInt(twoDigits ?? bracedDigits, 16);
+    if (rune > MAX_RUNE) return undefined;
+    this.position += hexText.length;
+    return rune;
   }
 
   /** Returns the number of characters after an invalid `\x` that Go includes in its error message. */
@@ -382,31 +433,34 @@ class RegExpParser {
     const from = this.position++;
     const isNegated = this.text[this.position] === "^";
     if (isNegated) this.position++;
+
     const ranges: number[] = [];
     // A `]` in first position is a literal.
-    for (let first = true; first || this.text[this.position] !== "]"; first = false) {
-      const classRanges = this.parsePosixClass() ?? this.parseEscapedClass();
-      if (classRanges) {
-        for (const rune of classRanges) ranges.push(rune);
-        continue;
-      }
-      const start = this.position;
-      const low = this.parseClassRune(from);
-      let high = low;
-      if (
-        this.text[this.position] === "-" &&
-        this.position + 1 < this.text.length &&
-        this.text[this.position + 1] !== "]"
-      ) {
-        this.position++;
-        high = this.parseClassRune(from);
-        if (high < low) throw new RegExpError("invalid character class range", this.text.slice(start, this.position));
-      }
-      for (const rune of this.flags.fold ? withCaseVariants([low, high]) : [low, high]) ranges.push(rune);
-    }
+    do {
+      const itemRanges = this.parsePosixClass() ?? this.parseEscapedClass() ?? this.parseClassRange(from);
+      for (const rune of itemRanges) ranges.push(rune);
+    } while (this.text[this.position] !== "]");
     this.position++;
+
     const merged = normalizeRanges(ranges);
     return isNegated ? negateRanges(merged) : merged;
+  }
+
+  /** Reads one character, or a range such as `a-z`, in the bracket class that starts at `from`. */
+  private parseClassRange(from: number): Ranges {
+    const start = this.position;
+    const low = this.parseClassRune(from);
+    let high = low;
+    if (
+      this.text[this.position] === "-" &&
+      this.position + 1 < this.text.length &&
+      this.text[this.position + 1] !== "]"
+    ) {
+      this.position++;
+      high = this.parseClassRune(from);
+      if (high < low) throw new RegExpError("invalid character class range", this.text.slice(start, this.position));
+    }
+    return this.applyCaseFlag([low, high]);
   }
 
   private parseClassRune(from: number): number {
@@ -414,16 +468,17 @@ class RegExpParser {
     return this.text[this.position] === "\\" ? this.parseEscapedRune() : this.readRune();
   }
 
+  /** Reads a class such as `[:alpha:]` or its negation `[:^alpha:]`, if one comes next. */
   private parsePosixClass(): Ranges | undefined {
     if (!this.text.startsWith("[:", this.position)) return undefined;
     const end = this.text.indexOf(":]", this.position + 2);
     if (end < 0) return undefined;
     const name = this.text.slice(this.position + 2, end);
-    const ranges = Object.hasOwn(POSIX, name.replace(/^\^/, "")) ? POSIX[name.replace(/^\^/, "")] : undefined;
+    const baseName = name.replace(/^\^/, "");
+    const ranges = Object.hasOwn(POSIX, baseName) ? POSIX[baseName] : undefined;
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.position, end + 2));
     this.position = end + 2;
-    const foldedRanges = this.flags.fold ? withCaseVariants(ranges) : ranges;
-    return name.startsWith("^") ? negateRanges(foldedRanges) : foldedRanges;
+    return this.namedClass(ranges, name.startsWith("^"));
   }
 }
 

@@ -37,7 +37,8 @@ export interface Logger {
 }
 
 /**
- * Writes core/v1 Events as client-go's recorder and correlator do. Recording never throws or blocks. As upstream, an Event that cannot be written is lost.
+ * Writes core/v1 Events as client-go's recorder and correlator do. Recording never throws or blocks. As upstream, an
+ * Event that cannot be written is lost.
  */
 export interface EventRecorder {
   /** Records an Event. `fieldPath` identifies a part of the object, such as `spec.containers{nginx}`. */
@@ -90,6 +91,7 @@ export interface ControllerContext {
 
 /** Tracks queued and running work. Pending timers do not count. */
 export interface ActivityTracker {
+  /** Counts one piece of work as being in progress, until the matching call of `end`. */
   begin(): void;
   end(): void;
   readonly busy: boolean;
@@ -118,6 +120,7 @@ export type Reconcile = (key: string) => Promise<ReconcileResult>;
 export interface WorkQueue {
   /** Enqueues a key unless it is already queued. A key that is being reconciled runs again afterwards. */
   add(key: string): void;
+  /** Enqueues a key after a delay. `periodic` is passed to `Clock.setTimeout`. */
   addAfter(key: string, ms: number, periodic?: RecurringTimerKind): void;
   stop(): void;
 }

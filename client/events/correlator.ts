@@ -24,6 +24,31 @@ const eventCount = (seen: RepeatedEvent): number => (typeof seen === "string" ? 
 
 const joinKey = (...parts: (string | undefined)[]): string => parts.map((part) => part ?? "").join("\u0000");
 
+/**
+ * Builds a key for the involved object and the Event's type. The Event's source and reporter are left out, because they
+ * are the same for all Events of a correlator.
+ */
+function objectKeyOf({ involvedObject: reference, type }: Event): string {
+  // If the object has a UID, its kind, namespace and name are not needed.
+  if (reference.uid) return joinKey(reference.uid, reference.apiVersion, type);
+  return joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, type);
+}
+
+function toAggregatedEvent(event: Event, name: string, now: number): Event {
+  // As upstream, an aggregated Event has no reporting component or instance.
+  const { reportingComponent: _, reportingInstance: __, ...rest } = event;
+  return {
+    ...rest,
+    metadata: { name, namespace: event.metadata.namespace },
+    message: `(combined from similar events): ${event.message}`,
+    count: 1,
+    firstTimestamp: timestamp(now),
+    lastTimestamp: timestamp(now),
+    reportingComponent: "",
+    reportingInstance: "",
+  };
+}
+
 /** Merges and drops the Events of one recorder, with the limits of client-go's EventCorrelator. */
 export class EventCorrelator {
   /**
@@ -42,43 +67,35 @@ export class EventCorrelator {
    */
   correlate(event: Event, now: number, newName: (objectName: string) => string): EventCorrelateResult | undefined {
     const { involvedObject: reference } = event;
-    // Build a key for the involved object and the Event's type. The Event's source and reporter are left out, because
-    // they are the same for all Events of a correlator. If the object has a UID, its kind, namespace and name are not
-    // needed.
-    const objectKey = reference.uid
-      ? joinKey(reference.uid, reference.apiVersion, event.type)
-      : joinKey(reference.kind, reference.namespace, reference.name, "", reference.apiVersion, event.type);
-    const spamKey = digest(objectKey);
+    const objectKey = objectKeyOf(event);
     const groupKey = digest(joinKey(objectKey, event.reason));
+
     // Aggregate: once an object has AGGREGATE_AFTER distinct recent messages for one reason, they share one Event.
+    const isAggregated = this.addToGroup(groupKey, event.message ?? "", now) >= AGGREGATE_AFTER;
+    const key = isAggregated ? groupKey : digest(joinKey(objectKey, reference.fieldPath, event.reason, event.message));
+    const eventToWrite = isAggregated ? toAggregatedEvent(event, newName(reference.name ?? ""), now) : event;
+
+    const result = this.deduplicate(key, eventToWrite, now);
+    return this.takeSpamToken(digest(objectKey), now) ? result : undefined;
+  }
+
+  /** Records a message in its group. Returns the number of distinct recent messages, including this one. */
+  private addToGroup(groupKey: Digest, message: string, now: number): number {
     const groupEntry = this.groups.get(groupKey);
-    const messageDigest = digest(event.message ?? "");
+    const messageDigest = digest(message);
     let messageDigests = groupEntry && now - groupEntry.time <= AGGREGATE_WINDOW_MS ? [groupEntry.value].flat() : [];
     if (!messageDigests.includes(messageDigest)) messageDigests = messageDigests.concat(messageDigest);
-    const isAggregated = messageDigests.length >= AGGREGATE_AFTER;
+    const count = messageDigests.length;
+
     // Drop the oldest message, to keep the list bounded.
-    if (isAggregated) messageDigests = messageDigests.slice(1);
+    if (count >= AGGREGATE_AFTER) messageDigests = messageDigests.slice(1);
     this.groups.set(groupKey, now, messageDigests.length === 1 ? messageDigest : messageDigests);
+    return count;
+  }
 
-    let key = digest(joinKey(objectKey, reference.fieldPath, event.reason, event.message));
+  /** Records an occurrence of an Event. A repeated Event becomes a patch that increments the count. */
+  private deduplicate(key: Digest, event: Event, now: number): EventCorrelateResult {
     let eventToWrite = event;
-    if (isAggregated) {
-      key = groupKey;
-      // As upstream, an aggregated Event has no reporting component or instance.
-      const { reportingComponent: _, reportingInstance: __, ...rest } = event;
-      eventToWrite = {
-        ...rest,
-        metadata: { name: newName(reference.name ?? ""), namespace: event.metadata.namespace },
-        message: `(combined from similar events): ${event.message}`,
-        count: 1,
-        firstTimestamp: timestamp(now),
-        lastTimestamp: timestamp(now),
-        reportingComponent: "",
-        reportingInstance: "",
-      };
-    }
-
-    // Deduplicate: a repeated Event becomes a patch that increments the count.
     const previousOccurrence = this.seenEvents.get(key);
     let patch: EventCorrelateResult["patch"];
     if (previousOccurrence) {
@@ -91,10 +108,11 @@ export class EventCorrelator {
       };
       patch = { count, lastTimestamp: eventToWrite.lastTimestamp ?? "", message: eventToWrite.message ?? "" };
     }
+
     const { metadata, count = 1 } = eventToWrite;
     const name = metadata.name ?? "";
     this.seenEvents.set(key, previousOccurrence?.time ?? now, count === 1 ? name : { name, count });
-    return this.takeSpamToken(spamKey, now) ? { key, event: eventToWrite, patch } : undefined;
+    return { key, event: eventToWrite, patch };
   }
 
   /** Returns an Event's current name, which may have changed after a name conflict. */

@@ -1,5 +1,5 @@
 import { type ApiObject, EVENTS, type Event } from "../api.js";
-import type { Client } from "../client.js";
+import type { Client, ResourceClient } from "../client.js";
 import type { ActivityTracker, Clock, EventRecorder, Logger } from "../component/types.js";
 import { isNamespaceTerminating, isNotFound } from "../errors.js";
 import { timestamp } from "../helpers/time.js";
@@ -44,16 +44,33 @@ export function createRecorders(deps: RecorderDeps): (component: string, host?: 
   };
 }
 
-function createRecorder(deps: RecorderDeps, component: string, host: string | undefined): EventRecorder {
-  const events = deps.client.as(...recorderIdentity(component, host)).resource<Event>(EVENTS);
-  const correlator = new EventCorrelator();
-  const inFlight = new Map<Digest, Promise<void>>();
-  let isReady = deps.whenReady === undefined;
-  void deps.whenReady?.then(() => {
-    isReady = true;
-  });
+/** Writes one component's Events in the background. Writes of the same Event run in order. */
+class CorrelatedEventWriter {
+  /** The latest unfinished write of each Event. */
+  private readonly inFlight = new Map<Digest, Promise<void>>();
 
-  const write = async ({ key, event, patch }: EventCorrelateResult): Promise<void> => {
+  constructor(
+    private readonly deps: RecorderDeps,
+    private readonly component: string,
+    private readonly events: ResourceClient<Event>,
+    private readonly correlator: EventCorrelator,
+  ) {}
+
+  enqueue(result: EventCorrelateResult): void {
+    const { deps, inFlight } = this;
+    deps.activity.begin();
+    const previousWrite = inFlight.get(result.key);
+    const written = previousWrite ? previousWrite.then(() => this.write(result)) : this.write(result);
+    const pendingWrite = written.then(() => {
+      if (inFlight.get(result.key) === pendingWrite) inFlight.delete(result.key);
+      deps.activity.end();
+    });
+    inFlight.set(result.key, pendingWrite);
+  }
+
+  /** Patches or creates the Event. Errors are logged, not thrown. */
+  private async write({ key, event, patch }: EventCorrelateResult): Promise<void> {
+    const { deps, component, events, correlator } = this;
     const { namespace = "" } = event.metadata;
     // Earlier writes of this Event have finished, so its final name is known.
     const name = correlator.nameOf(key) ?? event.metadata.name ?? "";
@@ -75,17 +92,17 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
       if (!isNamespaceTerminating(error))
         deps.log.debug({ component, event: name, error: describeError(error) }, "the server rejected an event");
     }
-  };
+  }
+}
 
-  const enqueueWrite = (result: EventCorrelateResult): void => {
-    deps.activity.begin();
-    const previousWrite = inFlight.get(result.key);
-    const pendingWrite = (previousWrite ? previousWrite.then(() => write(result)) : write(result)).then(() => {
-      if (inFlight.get(result.key) === pendingWrite) inFlight.delete(result.key);
-      deps.activity.end();
-    });
-    inFlight.set(result.key, pendingWrite);
-  };
+function createRecorder(deps: RecorderDeps, component: string, host: string | undefined): EventRecorder {
+  const events = deps.client.as(...recorderIdentity(component, host)).resource<Event>(EVENTS);
+  const correlator = new EventCorrelator();
+  const writer = new CorrelatedEventWriter(deps, component, events, correlator);
+  let isReady = deps.whenReady === undefined;
+  void deps.whenReady?.then(() => {
+    isReady = true;
+  });
 
   return {
     event(involvedObject, type, reason, message, fieldPath) {
@@ -94,8 +111,8 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
       const event = makeEvent(involvedObject, { type, reason, message, fieldPath }, { component, host }, name, now);
       const result = correlator.correlate(event, now, (objectName) => deps.eventNames(objectName, now));
       if (!result) return;
-      if (isReady) enqueueWrite(result);
-      else void deps.whenReady?.then(() => enqueueWrite(result));
+      if (isReady) writer.enqueue(result);
+      else void deps.whenReady?.then(() => writer.enqueue(result));
     },
   };
 }

@@ -85,6 +85,15 @@ function identifyPath({ metadata, spec }: PersistentVolume, path: string): DiskI
   return metadata.name === provisionedName ? { key, isProvisionedAs: (name) => name === provisionedName } : { key };
 }
 
+function identifyCsiHandle(driver: string, handle: string): DiskIdentity {
+  const provisioned = NAME_IN_HANDLE.get(driver)?.exec(handle)?.[1];
+  if (provisioned) return identifyByName(driver, provisioned);
+  return {
+    key: JSON.stringify([driver, handle]),
+    isProvisionedAs: (name) => name.startsWith("pvc-") && provisionedHandle(driver, name) === handle,
+  };
+}
+
 /**
  * Identifies a volume's disk. Returns undefined if the source has no identity, in which case the disk is never shared.
  */
@@ -94,19 +103,13 @@ export function identifyDisk(volume: PersistentVolume): DiskIdentity | undefined
   // The NFS CSI driver takes the export from the volume attributes. Source: csi-driver-nfs NodePublishVolume.
   const { server, share, subDir = "", subdir = subDir } = csi?.volumeAttributes ?? {};
   if (csi?.driver === "nfs.csi.k8s.io" && server && share) return identifyExport(server, `${share}/${subdir}`);
+
   if (iscsi) return { key: JSON.stringify(["iscsi", iscsi.iqn, iscsi.lun ?? 0]) };
   if (fc) return { key: JSON.stringify(["fc", fc.targetWWNs ?? fc.wwids, fc.lun ?? 0]) };
   const nodeSource = hostPath ?? local;
   if (nodeSource) return identifyPath(volume, nodeSource.path ?? "");
   const csiVolume = translateToCsi(volume);
-  if (!csiVolume) return undefined;
-  const { driver, handle } = csiVolume;
-  const provisioned = NAME_IN_HANDLE.get(driver)?.exec(handle)?.[1];
-  if (provisioned) return identifyByName(driver, provisioned);
-  return {
-    key: JSON.stringify([driver, handle]),
-    isProvisionedAs: (name) => name.startsWith("pvc-") && provisionedHandle(driver, name) === handle,
-  };
+  return csiVolume && identifyCsiHandle(csiVolume.driver, csiVolume.handle);
 }
 
 /**

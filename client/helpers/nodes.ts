@@ -73,7 +73,9 @@ export const nodeSelectorMatches = (selector: NodeSelector, node: SelectableNode
  */
 export function fitsNodeAffinity(spec: PodSpec, node: SelectableNode): boolean {
   const { nodeSelector } = spec;
-  for (const key in nodeSelector) if (node.labels[key] !== nodeSelector[key]) return false;
+  for (const key in nodeSelector) {
+    if (node.labels[key] !== nodeSelector[key]) return false;
+  }
   const required = spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
   return !required || nodeSelectorMatches(required, node);
 }
@@ -81,21 +83,25 @@ export function fitsNodeAffinity(spec: PodSpec, node: SelectableNode): boolean {
 /** An integer without a plus sign or leading zeros. */
 const CANONICAL_INTEGER = /^(0|-?[1-9]\d*)$/;
 
+/** Whether both strings are canonical integers, and `a` is less than `b`. */
+const isSmallerInteger = (a: string, b: string): boolean =>
+  CANONICAL_INTEGER.test(a) && CANONICAL_INTEGER.test(b) && BigInt(a) < BigInt(b);
+
 export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "value" | "effect">): boolean {
   if (toleration.effect && toleration.effect !== taint.effect) return false;
   if (toleration.key && toleration.key !== taint.key) return false;
+
+  const tolerationValue = toleration.value ?? "";
+  const taintValue = taint.value ?? "";
   switch (toleration.operator || "Equal") {
     case "Exists":
       return true;
     case "Equal":
-      return (toleration.value ?? "") === (taint.value ?? "");
+      return tolerationValue === taintValue;
     case "Lt":
-    case "Gt": {
-      if (!CANONICAL_INTEGER.test(toleration.value ?? "") || !CANONICAL_INTEGER.test(taint.value ?? "")) return false;
-      const taintValue = BigInt(taint.value ?? "0");
-      const tolerationValue = BigInt(toleration.value ?? "0");
-      return toleration.operator === "Lt" ? taintValue < tolerationValue : taintValue > tolerationValue;
-    }
+      return isSmallerInteger(taintValue, tolerationValue);
+    case "Gt":
+      return isSmallerInteger(tolerationValue, taintValue);
     default:
       return false;
   }

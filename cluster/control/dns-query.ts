@@ -1,5 +1,5 @@
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
-import type { Endpoint } from "../../api/kinds/schema/api/discovery.v1.js";
+import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import { ENDPOINT_SLICES, PODS, SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { explain, type ServiceTarget } from "../../dns/explain/rule.js";
@@ -13,6 +13,7 @@ import { badRequest } from "../../server/errors.js";
 
 /** The response of `GET /mockube/dns/query`. */
 export interface DnsQueryResult {
+  /** The client on whose behalf the query was sent, and its resolver configuration. */
   readonly from: { readonly namespace: string; readonly pod?: string } & ResolverConfig;
   /** The names in the order in which they were tried, without the trailing dot. */
   readonly tried: readonly { readonly name: string; readonly rcode: string; readonly records: number }[];
@@ -22,7 +23,9 @@ export interface DnsQueryResult {
   /** Records in the format of zone files. */
   readonly answers: readonly string[];
   readonly additionals: readonly string[];
+  /** The Corefile plugin that answered. */
   readonly plugin: string | undefined;
+  /** An explanation of why the name got this answer. */
   readonly rule: string;
   /** The objects that the answer was built from, such as `Service default/nginx (headless)`. */
   readonly objects: readonly string[];
@@ -37,7 +40,9 @@ const QUERY_OVERHEAD_BYTES = 18;
 
 function formatEndpoint({ addresses, hostname, conditions, targetRef }: Endpoint): string {
   const target = targetRef?.name ? `, ${targetRef.kind} ${targetRef.name}` : "";
-  return `${(addresses ?? []).join(" ")}${hostname ? ` ${hostname}` : ""} ${conditions?.ready === false ? "not ready" : "ready"}${target}`;
+  const hostnameSuffix = hostname ? ` ${hostname}` : "";
+  const readiness = conditions?.ready === false ? "not ready" : "ready";
+  return `${(addresses ?? []).join(" ")}${hostnameSuffix} ${readiness}${target}`;
 }
 
 /** Whether `name` is the endpoint's hostname, its target's name, or one of its IP addresses written with hyphens. */
@@ -45,6 +50,20 @@ const endpointHasName = ({ addresses, hostname, targetRef }: Endpoint, name: str
   hostname === name ||
   targetRef?.name === name ||
   (addresses ?? []).some((address) => address.replace(/[.:]/g, "-") === name);
+
+function describeServiceType(service: Service): string {
+  const { type, clusterIP, externalName } = service.spec;
+  if (type === "ExternalName") return `ExternalName ${externalName}`;
+  return clusterIP === "None" ? "headless" : `${clusterIP}`;
+}
+
+/** Describes each endpoint of a slice, or only the endpoints with the given name. */
+function describeEndpoints(slice: EndpointSlice, endpointName: string | undefined): string[] {
+  const endpoints = (slice.endpoints ?? []) as readonly Endpoint[];
+  if (endpointName !== undefined)
+    return endpoints.filter((endpoint) => endpointHasName(endpoint, endpointName)).map(formatEndpoint);
+  return endpoints.length === 0 ? ["no endpoints"] : endpoints.map(formatEndpoint);
+}
 
 /**
  * Lists the objects behind a DNS name: the Service, its EndpointSlices and their targets. For an endpoint's name, lists
@@ -60,25 +79,43 @@ async function describeBackingObjects(
   const slices = await client
     .resource(ENDPOINT_SLICES)
     .list(namespace, { labelSelector: `kubernetes.io/service-name=${service}` });
-  const describeServiceType = (object: Service): string => {
-    const { type, clusterIP, externalName } = object.spec;
-    if (type === "ExternalName") return `ExternalName ${externalName}`;
-    return clusterIP === "None" ? "headless" : `${clusterIP}`;
-  };
   return [
     ...services.map((object) => `Service ${namespace}/${service} (${describeServiceType(object)})`),
     ...slices.items.flatMap((slice) => {
       const name = `EndpointSlice ${namespace}/${slice.metadata.name}`;
-      const endpoints = (slice.endpoints ?? []) as readonly Endpoint[];
-      if (endpointName !== undefined)
-        return endpoints
-          .filter((endpoint) => endpointHasName(endpoint, endpointName))
-          .map((endpoint) => `${name}: ${formatEndpoint(endpoint)}`);
-      return endpoints.length === 0
-        ? [`${name}: no endpoints`]
-        : endpoints.map((endpoint) => `${name}: ${formatEndpoint(endpoint)}`);
+      return describeEndpoints(slice, endpointName).map((description) => `${name}: ${description}`);
     }),
   ];
+}
+
+function parseQuestion(query: URLSearchParams): { name: string; type: number } {
+  const name = query.get("name") ?? "";
+  const type = typeNumber(query.get("type") ?? "A");
+  if (name === "") throw badRequest("parameter name is required");
+  if (type === undefined) throw badRequest(`unknown record type ${query.get("type")}`);
+  // Reject a label that is too long or empty, and a name that is too long.
+  if (splitLabels(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254)
+    throw badRequest(`${name} is not a valid DNS name`);
+  return { name, type };
+}
+
+/**
+ * Looks up the names in order until one has records. `reported` is the answer for that name or, if none has records,
+ * for the first name. It is absent if there are no names.
+ */
+async function searchNames(
+  dns: DnsResponder,
+  names: readonly string[],
+  type: number,
+): Promise<{ tried: DnsQueryResult["tried"]; reported?: { name: string; answer: DnsAnswer } }> {
+  const tried: DnsQueryResult["tried"][number][] = [];
+  for (const name of names) {
+    const answer = await lookUp(dns, name, type);
+    tried.push({ name, rcode: rcodeName(answer.rcode), records: answer.answers.length });
+    if (answer.answers.length > 0) return { tried, reported: { name, answer } };
+  }
+  if (names.length === 0) return { tried };
+  return { tried, reported: { name: names[0], answer: await lookUp(dns, names[0], type) } };
 }
 
 /**
@@ -91,26 +128,15 @@ export async function dnsQuery(
   client: Client,
   domain: string,
 ): Promise<DnsQueryResult> {
-  const name = query.get("name") ?? "";
-  const type = typeNumber(query.get("type") ?? "A");
-  if (name === "") throw badRequest("parameter name is required");
-  if (type === undefined) throw badRequest(`unknown record type ${query.get("type")}`);
-  // Reject a label that is too long or empty, and a name that is too long.
-  if (splitLabels(name).some(({ length }) => length > 63) || /\.\.|^\../.test(name) || name.length > 254)
-    throw badRequest(`${name} is not a valid DNS name`);
+  const { name, type } = parseQuestion(query);
   const [namespace, pod] = (query.get("from") || "default").split("/");
   const spec = pod ? ((await client.resource(PODS).get(namespace, pod)).spec as PodDns) : undefined;
   const resolverConfig = podResolverConfig(namespace, domain, spec);
-  const tried: DnsQueryResult["tried"][number][] = [];
-  let lastAttempt: { readonly name: string; readonly answer: DnsAnswer } | undefined;
-  for (const candidate of resolverConfig.cluster ? candidates(name, resolverConfig) : []) {
-    const answer = await lookUp(dns, candidate, type);
-    tried.push({ name: candidate, rcode: rcodeName(answer.rcode), records: answer.answers.length });
-    lastAttempt = { name: candidate, answer };
-    if (answer.answers.length > 0) break;
-  }
   const from = { namespace, pod, ...resolverConfig };
-  if (!lastAttempt) {
+
+  const names = resolverConfig.cluster ? candidates(name, resolverConfig) : [];
+  const { tried, reported } = await searchNames(dns, names, type);
+  if (!reported) {
     const rule = "this pod uses its node's resolver (dnsPolicy), not the cluster DNS";
     return {
       from,
@@ -125,11 +151,7 @@ export async function dnsQuery(
       objects: [],
     };
   }
-  // If no candidate name resolves, report the answer for the first candidate.
-  const reported =
-    lastAttempt.answer.answers.length > 0
-      ? lastAttempt
-      : { name: tried[0].name, answer: await lookUp(dns, tried[0].name, type) };
+
   const { rule, target: serviceTarget } = explain(reported.name, type, reported.answer, dns.zone, domain);
   return {
     from,

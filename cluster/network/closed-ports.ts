@@ -27,6 +27,39 @@ const isConnectionRefused = (connect: ConnectToPort, address: string, port: numb
     ({ code }: NodeJS.ErrnoException) => code === "ECONNREFUSED",
   );
 
+/** Selects the ready endpoints to probe. Returns a map from IP address to pod name for each TCP port. */
+function selectProbeTargets(slices: readonly EndpointSlice[]): Map<number, Map<string, string>> {
+  const endpointsByPort = new Map<number, Map<string, string>>();
+  for (const slice of slices) {
+    const readyEndpoints = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+    for (const port of tcpPorts(slice)) {
+      for (const { addresses, targetRef } of readyEndpoints) {
+        const address = addresses?.[0] ?? "";
+        const podsByAddress = endpointsByPort.get(port) ?? new Map<string, string>();
+        if (podsByAddress.size < MAX_PROBED_ENDPOINTS) podsByAddress.set(address, targetRef?.name ?? address);
+        endpointsByPort.set(port, podsByAddress);
+      }
+    }
+  }
+  return endpointsByPort;
+}
+
+const tcpPorts = ({ ports }: EndpointSlice): number[] =>
+  (ports ?? []).flatMap(({ port, protocol = "TCP" }) => (port !== undefined && protocol === "TCP" ? [port] : []));
+
+async function findRefusingPods(
+  connect: ConnectToPort,
+  port: number,
+  podsByAddress: ReadonlyMap<string, string>,
+): Promise<string[]> {
+  const probeResults = await Promise.all(
+    [...podsByAddress].map(async ([address, pod]) =>
+      (await isConnectionRefused(connect, address, port)) ? [pod] : [],
+    ),
+  );
+  return probeResults.flat();
+}
+
 /** Probes a Service's endpoints, and returns a `mockube why` reason for each port that refuses connections. */
 export async function explainClosedPorts(
   informers: Informers,
@@ -38,24 +71,10 @@ export async function explainClosedPorts(
     .informer<EndpointSlice>(ENDPOINT_SLICES)
     .list(namespace)
     .filter(({ metadata }) => metadata.labels?.[SERVICE_NAME_LABEL] === name);
-  // For each TCP port, the ready endpoints to probe, as a map from IP address to pod name.
-  const endpointsByPort = new Map<number, Map<string, string>>();
-  for (const { endpoints, ports } of slices)
-    for (const { port, protocol = "TCP" } of ports ?? [])
-      for (const { addresses, conditions, targetRef } of endpoints ?? []) {
-        const address = addresses?.[0] ?? "";
-        if (port === undefined || protocol !== "TCP" || conditions?.ready === false) continue;
-        const podsByAddress = endpointsByPort.get(port) ?? new Map<string, string>();
-        if (podsByAddress.size < MAX_PROBED_ENDPOINTS) podsByAddress.set(address, targetRef?.name ?? address);
-        endpointsByPort.set(port, podsByAddress);
-      }
+
+  const endpointsByPort = selectProbeTargets(slices);
   const decisions = [...endpointsByPort].map(async ([port, podsByAddress]): Promise<ControllerDecision[]> => {
-    const probeResults = await Promise.all(
-      [...podsByAddress].map(async ([address, pod]) =>
-        (await isConnectionRefused(connect, address, port)) ? [pod] : [],
-      ),
-    );
-    const refusingPods = probeResults.flat();
+    const refusingPods = await findRefusingPods(connect, port, podsByAddress);
     if (refusingPods.length === 0) return [];
     return [
       {

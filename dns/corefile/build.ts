@@ -18,6 +18,18 @@ function describeUnknownDirective(name: string, registry: Registry): string {
     : `Unknown directive '${name}'; ${understood}`;
 }
 
+function rejectUnknownDirectives(blocks: readonly ServerBlock[], registry: Registry, file: string): void {
+  for (const { name, line } of blocks.flatMap((block) => block.directives)) {
+    if (!Object.hasOwn(registry, name)) throw new CorefileError(line, describeUnknownDirective(name, registry), file);
+  }
+}
+
+/** Adds the names of the plugin and the file to a CorefileError. Returns any other error unchanged. */
+function withPluginAndFile(error: unknown, plugin: string, file: string): unknown {
+  if (!(error instanceof CorefileError)) return error;
+  return new CorefileError(error.line, `plugin/${plugin}: ${error.reason}`, file);
+}
+
 /**
  * Creates the plugins of all server blocks, without starting them. Throws a CorefileError. Like Caddy's
  * executeDirectives, it sets up one directive in every block before the next directive, so it reports the same first
@@ -28,11 +40,8 @@ export async function buildBlocks(
   parts: Omit<SetupContext, "block">,
   { registry = PLUGINS as Registry, file = "Corefile" } = {},
 ): Promise<BuiltBlock[]> {
-  const errorAt = (line: number, reason: string): CorefileError => new CorefileError(line, reason, file);
-  for (const { directives } of blocks) {
-    for (const { name, line } of directives)
-      if (!Object.hasOwn(registry, name)) throw errorAt(line, describeUnknownDirective(name, registry));
-  }
+  rejectUnknownDirectives(blocks, registry, file);
+
   const built = blocks.map((block) => ({ block, context: { ...parts, block }, plugins: [] as DnsPlugin[] }));
   for (const [name, load] of Object.entries(registry)) {
     for (const { block, context, plugins } of built) {
@@ -43,7 +52,7 @@ export async function buildBlocks(
         const plugin = setup(occurrences[0], context, occurrences);
         if (plugin) plugins.push(plugin);
       } catch (error) {
-        throw error instanceof CorefileError ? errorAt(error.line, `plugin/${name}: ${error.reason}`) : error;
+        throw withPluginAndFile(error, name, file);
       }
     }
   }

@@ -14,8 +14,8 @@ const DNS_PORT = 53;
 
 const countLineBreaks = (token: CorefileToken): number => token.text.split("\n").length - 1;
 const sameLine = (a: CorefileToken, b: CorefileToken): boolean => a.line + countLineBreaks(a) === b.line;
-const isOnLaterLine = (a: CorefileToken | undefined, b: CorefileToken): boolean =>
-  a === undefined || a.line + countLineBreaks(a) < b.line;
+const isOnLaterLine = (previous: CorefileToken | undefined, token: CorefileToken): boolean =>
+  previous === undefined || previous.line + countLineBreaks(previous) < token.line;
 
 /**
  * Groups a Corefile's tokens into server blocks and directives, as Caddy does. A block's "keys" are the zone names
@@ -41,6 +41,12 @@ class CorefileParser {
 
   get #token(): CorefileToken | undefined {
     return this.#tokens[this.#position];
+  }
+
+  /** Whether the current token is the first on its line. False at the end of the file. */
+  #isAtLineStart(): boolean {
+    const token = this.#token;
+    return token !== undefined && isOnLaterLine(this.#tokens[this.#position - 1], token);
   }
 
   #fail(reason: string, token = this.#token ?? this.#tokens.at(-1)): never {
@@ -72,45 +78,45 @@ class CorefileParser {
   /** Parses the zone names that precede a server block. */
   #parseKeys(): CorefileToken[] {
     const keys: CorefileToken[] = [];
-    for (let expectsKey = false; ; ) {
-      const token = this.#token;
-      if (!token) {
-        if (expectsKey) this.#fail("Unexpected EOF");
-        return keys;
-      }
-      const previous = this.#tokens[this.#position - 1];
-      let text = this.#expand(token.text);
-      if (text === "import" && isOnLaterLine(previous, token)) {
+    // A key that ends with a comma must be followed by another key, which may be on the next line.
+    let expectsKey = false;
+    for (let token = this.#token; token; token = this.#token) {
+      const text = this.#expand(token.text);
+      if (text === "import" && this.#isAtLineStart()) {
         this.#expandImport();
         continue;
       }
-      if (text === "{") {
-        if (expectsKey) this.#fail("Expected another address but had '{' - check for extra comma");
-        return keys;
-      }
+      if (text === "{") break;
       if (text !== "") {
         expectsKey = text.endsWith(",");
-        if (expectsKey) text = text.slice(0, -1);
-        keys.push({ text, line: token.line });
+        keys.push({ text: expectsKey ? text.slice(0, -1) : text, line: token.line });
       }
       this.#position++;
-      if (!expectsKey && this.#token && isOnLaterLine(token, this.#token)) return keys;
+      if (!expectsKey && this.#isAtLineStart()) break;
     }
+
+    if (!expectsKey) return keys;
+    return this.#fail(this.#token ? "Expected another address but had '{' - check for extra comma" : "Unexpected EOF");
   }
 
   /** Reads a snippet's tokens, from the opening brace to the closing brace. */
   #readSnippet(): CorefileToken[] {
     if (this.#token?.text !== "{")
       this.#fail(`Syntax error: Unexpected token '${this.#token?.text ?? ""}', expecting '{'`);
-    const from = ++this.#position;
-    for (let depth = 1; ; this.#position++) {
+    this.#position++;
+
+    const start = this.#position;
+    let depth = 1;
+    while (depth > 0) {
       const text = this.#token?.text;
       if (text === undefined)
         this.#fail(`Syntax error: Unexpected token '${this.#tokens.at(-1)?.text}', expecting '}'`);
       if (text === "{") depth++;
       else if (text === "}") depth--;
-      if (depth === 0) return this.#tokens.slice(from, this.#position++);
+      this.#position++;
     }
+    const closingBrace = this.#position - 1;
+    return this.#tokens.slice(start, closingBrace);
   }
 
   #defineSnippet(name: string): void {
@@ -126,13 +132,9 @@ class CorefileParser {
   #readDirective(): CorefileToken[] {
     const first = this.#tokens[this.#position++];
     const words: CorefileToken[] = [{ text: this.#expand(first.text), line: first.line }];
-    for (let depth = 0; ; ) {
-      const token = this.#token;
-      if (!token) {
-        if (depth > 0) this.#fail("Unexpected EOF");
-        return words;
-      }
-      const startsLine = isOnLaterLine(this.#tokens[this.#position - 1], token);
+    let depth = 0;
+    for (let token = this.#token; token; token = this.#token) {
+      const startsLine = this.#isAtLineStart();
       if (token.text === "{") depth++;
       else if (startsLine && depth === 0) return words;
       else if (token.text === "}") {
@@ -145,6 +147,8 @@ class CorefileParser {
       words.push({ text: this.#expand(token.text), line: token.line });
       this.#position++;
     }
+    if (depth > 0) this.#fail("Unexpected EOF");
+    return words;
   }
 
   /** Parses a directive's tokens into its name, its arguments and any nested directives. */
@@ -178,6 +182,7 @@ class CorefileParser {
       this.#defineSnippet(keys[0].text.slice(1, -1));
       return undefined;
     }
+
     const directives: CorefileDirective[] = [];
     // Braces are optional for a single block, which then extends to the end of the file.
     const hasBraces = this.#token?.text === "{";
@@ -202,7 +207,7 @@ class CorefileParser {
     const definedZones = new Set<string>();
     while (this.#token) {
       const block = this.#parseBlock();
-      // braces without a name before them are not a block
+      // Ignore snippet definitions, and braces without a zone name before them.
       if (!block || block.keys.length === 0) continue;
       const zones = block.keys.flatMap((key) => this.#parseZones(key));
       for (const zone of zones) {

@@ -17,8 +17,7 @@ export class InvalidSpecialValue {
 export function jsonTypeName(value: unknown, withNumber = false): string {
   if (typeof value === "string") return "string";
   if (typeof value === "boolean") return "bool";
-  if (typeof value === "number") return withNumber ? `number ${value}` : "number";
-  if (typeof value === "bigint") return withNumber ? `number ${value}` : "number";
+  if (typeof value === "number" || typeof value === "bigint") return withNumber ? `number ${value}` : "number";
   if (value instanceof NumberText) return withNumber ? `number ${value.text}` : "number";
   return Array.isArray(value) || (value instanceof RawText && value.isArray) ? "array" : "object";
 }
@@ -47,9 +46,8 @@ function decodeQuantity(value: ExactJson): unknown {
 
 function intOrString(value: ExactJson): unknown {
   if (typeof value === "string") return value;
-  const number = value instanceof NumberText ? Number.NaN : value;
-  if (typeof number === "number" && Number.isInteger(number) && number >= -2147483648 && number <= 2147483647)
-    return number;
+  const isInt32 = typeof value === "number" && Number.isInteger(value) && value >= -(2 ** 31) && value < 2 ** 31;
+  if (isInt32) return value;
   return typeMismatch(value, "int32", true);
 }
 
@@ -141,39 +139,50 @@ const PADDING = "=".charCodeAt(0);
  */
 const CANONICAL_BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$/;
 
+const isNewline = (byte: number): boolean => byte === 0x0a || byte === 0x0d;
+
+function skipNewlines(bytes: Buffer, start: number): number {
+  let offset = start;
+  while (offset < bytes.length && isNewline(bytes[offset])) offset++;
+  return offset;
+}
+
+/**
+ * Checks that only padding remains from `start`: "==" if the last group has two characters, or "=" if it has three.
+ * Otherwise returns the offset that Go reports.
+ */
+function findPaddingError(bytes: Buffer, start: number, groupLength: number): number | undefined {
+  if (bytes[start] !== PADDING || groupLength < 2) return start;
+  let offset = skipNewlines(bytes, start + 1);
+  if (groupLength === 2) {
+    if (offset === bytes.length) return offset;
+    if (bytes[offset] !== PADDING) return offset - 1;
+    offset = skipNewlines(bytes, offset + 1);
+  }
+  return offset < bytes.length ? offset : undefined;
+}
+
+/** Returns the offset that Go reports for invalid base64, or undefined if the input is valid. */
+function findBase64Error(bytes: Buffer): number | undefined {
+  // The number of characters so far in the current group of four.
+  let groupLength = 0;
+  for (let offset = 0; offset < bytes.length; offset++) {
+    const byte = bytes[offset];
+    if (isNewline(byte)) continue;
+    if (!/[A-Za-z0-9+/]/.test(String.fromCharCode(byte))) return findPaddingError(bytes, offset, groupLength);
+    groupLength = (groupLength + 1) % 4;
+  }
+  // If the last group is incomplete, report the offset at which it would start if it contained no newlines.
+  return groupLength === 0 ? undefined : bytes.length - groupLength;
+}
+
 /**
  * Canonicalizes standard base64, ignoring newlines as Go does. Invalid input yields an error with its offset. Source:
  * encoding/base64 decodeQuantum.
  */
 export function canonicalBase64(text: string): string | InvalidSpecialValue {
   if (CANONICAL_BASE64.test(text)) return text;
-  const src = Buffer.from(text);
-  const invalidAt = (offset: number): InvalidSpecialValue =>
-    new InvalidSpecialValue(`illegal base64 data at input byte ${offset}`);
-  const isNewline = (byte: number): boolean => byte === 10 || byte === 13;
-  let offset = 0;
-  let filled = 0; // characters of the current group of four
-  while (offset < src.length) {
-    const byte = src[offset++];
-    if (isNewline(byte)) continue;
-    if (/[A-Za-z0-9+/]/.test(String.fromCharCode(byte))) {
-      filled = (filled + 1) % 4;
-      continue;
-    }
-    // Only padding may follow: "==" after two characters of a group, or "=" after three.
-    if (byte !== PADDING || filled < 2) return invalidAt(offset - 1);
-    if (filled === 2) {
-      while (offset < src.length && isNewline(src[offset])) offset++;
-      if (offset === src.length) return invalidAt(src.length);
-      if (src[offset] !== PADDING) return invalidAt(offset - 1);
-      offset++;
-    }
-    while (offset < src.length && isNewline(src[offset])) offset++;
-    if (offset < src.length) return invalidAt(offset);
-    filled = 0;
-  }
-  // The last group of four characters is incomplete. Report the offset at which it would start if it contained no
-  // newlines.
-  if (filled !== 0) return invalidAt(src.length - filled);
+  const errorOffset = findBase64Error(Buffer.from(text));
+  if (errorOffset !== undefined) return new InvalidSpecialValue(`illegal base64 data at input byte ${errorOffset}`);
   return Buffer.from(text, "base64").toString("base64");
 }

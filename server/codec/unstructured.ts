@@ -7,7 +7,7 @@
 import { dropUnknown } from "../../api/kinds/apiextensions/objects/prune.js";
 import { fieldsOf, goType, mustStruct } from "../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
-import type { TypeRef } from "../../api/kinds/schema/types.js";
+import type { GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
 import { NumberText, RawText } from "../../api/machinery/exact.js";
 import { decodeCustom } from "./custom.js";
 import { type Decoded, decodeLoosely, decodeValue } from "./decode.js";
@@ -57,6 +57,7 @@ const toInt64OrFloat = ({ integer: exact, value }: NumberText): bigint | number 
 function convertStruct(name: string, value: unknown, path: string, unknownFieldErrors: string[]): unknown {
   if (goKindName(value) !== "map") throw new DecodeError(`cannot restore struct from: ${goKindName(value)}`);
   if (value instanceof RawText) return value;
+
   const object = value as Record<string, unknown>;
   let result: Record<string, unknown> | undefined;
   const childPath = (key: string): string => (path ? `${path}.${key}` : key);
@@ -69,10 +70,21 @@ function convertStruct(name: string, value: unknown, path: string, unknownFieldE
     result ??= { ...object };
     result[field.name] = converted;
   }
+
   const fields = fieldsOf(name);
-  for (const key of Object.keys(object))
+  for (const key of Object.keys(object)) {
     if (!fields.has(key) || unknownNames?.includes(key)) unknownFieldErrors.push(`unknown field "${childPath(key)}"`);
+  }
   return result ?? object;
+}
+
+/** Throws if a value is invalid for a type with custom JSON marshalling. The JSONSchemaProps unions are not checked. */
+function checkSpecialValue(name: GoSpecial, value: unknown): void {
+  if (name.startsWith("JSONSchemaProps")) return;
+  const decoded = READERS[name as keyof typeof READERS](value as never);
+  if (!(decoded instanceof InvalidSpecialValue)) return;
+  if (typeof decoded.reason === "string") throw new DecodeError(decoded.reason);
+  throw new DecodeError(`json: cannot unmarshal ${decoded.reason.value} into Go value of type ${decoded.reason.type}`);
 }
 
 function convertValue(type: TypeRef, value: unknown, path: string, unknownFieldErrors: string[]): unknown {
@@ -80,16 +92,10 @@ function convertValue(type: TypeRef, value: unknown, path: string, unknownFieldE
   const kind = goKindName(value);
   switch (type.k) {
     case "scalar":
-      return convertScalar(type, value, kind);
-    case "special": {
-      if (type.name.startsWith("JSONSchemaProps")) return value;
-      const decoded = READERS[type.name as keyof typeof READERS](value as never);
-      if (!(decoded instanceof InvalidSpecialValue)) return value;
-      if (typeof decoded.reason === "string") throw new DecodeError(decoded.reason);
-      throw new DecodeError(
-        `json: cannot unmarshal ${decoded.reason.value} into Go value of type ${decoded.reason.type}`,
-      );
-    }
+      return type.name === "bytes" ? convertBytes(value, kind) : convertScalar(type, value, kind);
+    case "special":
+      checkSpecialValue(type.name, value);
+      return value;
     case "struct":
       return convertStruct(type.name, value, path, unknownFieldErrors);
     case "list":
@@ -111,24 +117,26 @@ const BITS: Readonly<Record<string, number>> = { int32: 32, int64: 64, uint32: 3
 /** Truncates an integer to a Go type by dropping the upper bits, as Go's conversions do. */
 function truncateInteger(value: number | bigint, type: string): number | bigint {
   const bits = BITS[type];
-  // a float outside the int64 range becomes the minimum int64
+  // A float outside the int64 range becomes the minimum int64.
   const wideValue = typeof value === "number" && Math.abs(value) >= 2 ** 63 ? -(2n ** 63n) : BigInt(value);
   const truncated = type.startsWith("u") ? BigInt.asUintN(bits, wideValue) : BigInt.asIntN(bits, wideValue);
   return Number.isSafeInteger(Number(truncated)) ? Number(truncated) : truncated;
 }
 
+/** Converts the value of a `[]byte` field, which may be a list of numbers or a base64 string. */
+function convertBytes(value: unknown, kind: string): unknown {
+  if (kind === "slice" && Array.isArray(value))
+    return value.map((item) =>
+      item === null ? 0 : convertScalar({ k: "scalar", name: "uint8" }, item, goKindName(item)),
+    );
+  if (kind !== "string") throw new DecodeError(`cannot restore slice from ${kind}`);
+  const text = canonicalBase64(value as string);
+  if (text instanceof InvalidSpecialValue) throw new DecodeError(`error decoding from json: ${text.reason as string}`);
+  return value;
+}
+
+/** Converts the value of a string, boolean or numeric field. `kind` is the value's `goKindName`. */
 function convertScalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): unknown {
-  if (type.name === "bytes") {
-    if (kind === "slice" && Array.isArray(value))
-      return value.map((item) =>
-        item === null ? 0 : convertScalar({ k: "scalar", name: "uint8" }, item, goKindName(item)),
-      );
-    if (kind !== "string") throw new DecodeError(`cannot restore slice from ${kind}`);
-    const text = canonicalBase64(value as string);
-    if (text instanceof InvalidSpecialValue)
-      throw new DecodeError(`error decoding from json: ${text.reason as string}`);
-    return value;
-  }
   const expectedKind = type.name === "string" || type.name === "bool" ? type.name : "number";
   if (expectedKind === kind) return value;
   if (expectedKind === "number" && (kind === "int64" || kind === "float64")) {
@@ -136,6 +144,7 @@ function convertScalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: st
     if (type.name === "float64") return Number(number);
     if (typeof number === "bigint" || Number.isInteger(number)) return truncateInteger(number, type.name);
   }
+
   // The converter words the error differently if Go's reflection could convert the value (an integer to a string, or a
   // float to an integer), but the converter refuses to.
   const couldConvert =

@@ -19,6 +19,7 @@ export interface EgressTarget {
  */
 export type FindProxy = (target: EgressTarget) => URL | undefined;
 
+/** Whether a NO_PROXY entry matches a destination. `ip` is set if the host is an IP address. */
 type NoProxyMatcher = (host: string, port: string, ip: ParsedIP | undefined) => boolean;
 
 /** Builds the proxy lookup from environment variables. */
@@ -64,20 +65,29 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
     const is4 = network.bits === 32 || (network.ip.is4 && network.prefix >= 96);
     return (_host, _port, ip) => ip?.is4 === is4 && cidrContains(network, ip);
   }
+
   // Splits `[ipv6]:port` or `name:port`. Any other entry is a host without a port.
   const [, ipv6Address, name = entry, entryPort = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
   const host = ipv6Address ?? name;
   if (host === "") return undefined;
   const matchesPort = (port: string): boolean => entryPort === "" || entryPort === port;
   const entryIp = parseHostAddress(host);
-  if (entryIp)
-    return (_host, port, ip) =>
-      ip !== undefined && entryIp.bytes.every((byte, i) => byte === ip.bytes[i]) && matchesPort(port);
-  // `example.com` matches itself and its subdomains. `.example.com` and `*.example.com` match only subdomains.
+  const matchesHost = entryIp ? addressMatcher(entryIp) : domainMatcher(host);
+  return (targetHost, port, ip) => matchesHost(targetHost, ip) && matchesPort(port);
+}
+
+type NoProxyHostMatcher = (host: string, ip: ParsedIP | undefined) => boolean;
+
+function addressMatcher({ bytes }: ParsedIP): NoProxyHostMatcher {
+  return (_host, ip) => ip !== undefined && bytes.every((byte, i) => byte === ip.bytes[i]);
+}
+
+/** `example.com` matches itself and its subdomains. `.example.com` and `*.example.com` match only subdomains. */
+function domainMatcher(host: string): NoProxyHostMatcher {
   const domain = host.replace(/^\*\./, ".");
   const suffix = toAscii(domain.startsWith(".") ? domain : `.${domain}`);
   const isDomainItself = (name: string): boolean => !domain.startsWith(".") && name === suffix.slice(1);
-  return (name, port, ip) => ip === undefined && (name.endsWith(suffix) || isDomainItself(name)) && matchesPort(port);
+  return (name, ip) => ip === undefined && (name.endsWith(suffix) || isDomainItself(name));
 }
 
 const parseHostAddress = (host: string): ParsedIP | undefined => {

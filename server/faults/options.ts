@@ -188,26 +188,43 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   // A fault may have only one effect, not counting a delay that can be combined with it.
   const [first, other] = faultTypes.filter((name) => name !== "delay" || !isDeferrable);
   if (other) throw invalidFault(`${first} and ${other} cannot be used together`);
+
   checkSelection(fault, resources);
   checkFrequency(fault);
   checkInteger("error", fault.error, 400, 599);
   checkInteger("retryAfter", fault.retryAfter, 0, 86_400);
   if (fault.delay !== undefined) parseDelay(fault.delay);
-  for (const name of faultTypes) {
-    const { type, request: { values } = {} } = FAULT_TYPES[name];
-    if (type === "boolean" && options[name] !== true) throw invalidFault(`${name} must be true`);
-    if (values && !values.includes(options[name] as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
-  }
+  for (const name of faultTypes) checkTypeOption(name, options[name]);
+
   if ("committed" in options && typeof options.committed !== "boolean")
     throw invalidFault("committed must be true or false");
-  for (const name of ERROR_OPTIONS)
-    if (name in options && !("error" in options)) throw invalidFault(`${name} applies only to error`);
-  for (const name of ["reason", "message"])
-    if (name in options && typeof options[name] !== "string") throw invalidFault(`${name} must be a string`);
+  checkErrorOptions(options);
   if ("committed" in options && !isDeferrable) throw invalidFault(`committed applies only to ${oneOf(DEFERRABLE)}`);
+  checkVerbs(fault);
+}
+
+/** Checks the value of the option that selects a fault type, such as `watch: "cut"`. */
+function checkTypeOption(name: FaultTypeName, value: unknown): void {
+  const { type, request } = FAULT_TYPES[name];
+  if (type === "boolean" && value !== true) throw invalidFault(`${name} must be true`);
+  const values = request?.values;
+  if (values && !values.includes(value as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
+}
+
+function checkErrorOptions(options: Readonly<Record<string, unknown>>): void {
+  for (const name of ERROR_OPTIONS) {
+    if (name in options && !("error" in options)) throw invalidFault(`${name} applies only to error`);
+  }
+  for (const name of ["reason", "message"]) {
+    if (name in options && typeof options[name] !== "string") throw invalidFault(`${name} must be a string`);
+  }
+}
+
+function checkVerbs(fault: RequestFault): void {
   const allowedVerbs = possibleVerbs(fault);
-  for (const verb of [fault.verb ?? []].flat())
+  for (const verb of [fault.verb ?? []].flat()) {
     if (!allowedVerbs.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(allowedVerbs)}, and not ${verb}`);
+  }
 }
 
 /** Parses a delay into milliseconds. Throws a 400 if it is invalid. */

@@ -89,11 +89,13 @@ export interface ServerContext {
   readonly options: AppOptions;
   readonly server: DispatchServices;
   readonly authorizeRequest: RequestAuthorizer;
+  /** Stops all open streams, such as watches. */
   closeStreams(): void;
 }
 
 export function createServerContext(options: AppOptions): ServerContext {
   const streams = new Set<() => void>();
+  const authorizeRequest = createRequestAuthorizer(options);
   return {
     options,
     server: {
@@ -104,8 +106,7 @@ export function createServerContext(options: AppOptions): ServerContext {
       faults: options.faults,
       metrics: options.serverMetrics?.requests,
     },
-    authorizeRequest:
-      options.serverMetrics?.instrumentAuthorizer(createRequestAuthorizer(options)) ?? createRequestAuthorizer(options),
+    authorizeRequest: options.serverMetrics?.instrumentAuthorizer(authorizeRequest) ?? authorizeRequest,
     closeStreams: () => {
       for (const stop of streams) stop();
     },
@@ -142,9 +143,9 @@ export function createRoutes(
     keepAliveTimeout: KEEP_ALIVE_MS,
     schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
     routerOptions: {
-      // queries are read by parseQuery
+      // Skip Fastify's query parsing, because `parseQuery` does that.
       querystringParser: () => NO_QUERY,
-      // the response of Go's net/http to a path with an invalid escape
+      // Respond to a path with an invalid escape as Go's net/http does.
       onBadUrl: (_path, _request, response) => {
         response
           .writeHead(400, { "content-type": "text/plain; charset=utf-8", connection: "close" })
@@ -154,13 +155,17 @@ export function createRoutes(
     clientErrorHandler: handleClientError,
     ...serverOptions,
   };
+
   // Serve HTTP/1.1 only, even though HTTP/2 would make watches cheaper. Node's HTTP/2 closes the whole connection, with
   // all its watches, if a header or URL exceeds 64 KB. kube-apiserver accepts up to 1 MB.
   const app = Fastify(settings) as FastifyInstance;
   app.decorateRequest("audit", undefined);
   app.decorateRequest("flowControl", undefined);
-  for (const method of app.supportedMethods)
+  // Declare every method as having no body, so that Fastify leaves reading the body to `handleRequest`.
+  for (const method of app.supportedMethods) {
     if (NODE_METHODS.includes(method)) app.addHttpMethod(method, { hasBody: false, overrideExisting: true });
+  }
+
   const handler = (request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> =>
     handleRequest(getContext(request.raw), request, reply);
   app.route({ method: [...METHODS], url: "/*", handler });
@@ -185,9 +190,11 @@ async function handleRequest(
   // Omit the Connection header, as Go does for keep-alive. Upgrade requests keep it, because their connection is
   // closed.
   if (!getUpgradeConnection(request.raw)) reply.raw.removeHeader("connection");
+
   const authorizedRequest = await authenticateAndAuthorize(context, request, reply);
-  // Release the request's flow control seat if the client disconnects before its body has arrived
+  // Release the request's flow control seat if the client disconnects before its body has arrived.
   if (request.flowControl) reply.raw.once("close", () => request.flowControl?.releaseSeat());
+
   // As upstream, the body is read only after authorization. A proxied body may be of any size, so it is streamed
   // instead.
   if (hasBody(request) && !isProxied(authorizedRequest.parsed)) {
@@ -195,6 +202,7 @@ async function handleRequest(
     if (needsMeasuring(body.length)) await loadSizeMeasurer();
     request.body = body;
   }
+
   await routeRequest(context, authorizedRequest, request, reply);
   request.flowControl?.releaseSeat();
   return reply;
@@ -217,10 +225,12 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
       cachedAttributes ??= getAuthorizerAttributes(requestor, request.method, pathname, parsed, query);
       return cachedAttributes;
     };
+
     const { user, constraint } = impersonated
       ? impersonate(getAttributes(), impersonated)
       : { user: requestor, constraint: undefined };
     if (constraint !== undefined) request.audit?.impersonating(user, constraint);
+
     const authorize = (): UserInfo => {
       // Most requests come from privileged users, who are allowed without computing the authorization attributes.
       if (isPrivileged(user)) {
@@ -245,11 +255,8 @@ function createRequestAuthorizer({ services: { authorizer }, flows }: AppOptions
 function checkTimeout(query: URLSearchParams, parsed: ParsedPath): void {
   const timeout = query.get("timeout");
   if (!timeout) return;
-  if (
-    parsed.type === "resource" &&
-    (parsed.path.watch || parsed.path.subresource === "proxy" || booleanParameter(query, "watch") === true)
-  )
-    return;
+  const isWatch = parsed.type === "resource" && (parsed.path.watch || booleanParameter(query, "watch") === true);
+  if (isWatch || isProxied(parsed)) return;
   try {
     parseDuration(timeout);
   } catch (error) {
@@ -275,6 +282,7 @@ async function authenticateAndAuthorize(
   const query = parseQuery(queryStart < 0 ? "" : request.url.slice(queryStart + 1));
   const parsed = parsePath(pathname);
   checkTimeout(query, parsed);
+
   const { audit, raw } = request;
   const authenticated = authenticator.request(
     audit ? { headers: raw.headers, socket: raw.socket, note: (key, value) => audit.annotate(key, value) } : raw,
@@ -282,10 +290,12 @@ async function authenticateAndAuthorize(
   const requestor = authenticated instanceof Promise ? await authenticated : authenticated;
   if (!requestor) throw unauthorized();
   request.audit?.authenticated(requestor);
+
   const authorizedUser = authorizeRequest(requestor, { request, reply, pathname, parsed, query });
   return { user: authorizedUser instanceof Promise ? await authorizedUser : authorizedUser, pathname, query, parsed };
 }
 
+/** Sends a request to an aggregated API server, the non-resource handler, or the handlers for resources. */
 async function routeRequest(
   context: ServerContext,
   { user, pathname, query, parsed }: AuthorizedRequest,
@@ -297,34 +307,58 @@ async function routeRequest(
   const server = flowControl
     ? { ...context.server, services: { ...context.server.services, waitExternal: flowControl.waitExternal } }
     : context.server;
+
   const { kinds } = options.services;
-  const [head, ...rest] = parsed.type === "other" ? parsed.parts : ["apis", parsed.path.group, parsed.path.version];
-  const [group = "", version = ""] = rest;
-  const isServedLocally = kinds.hasVersion(group, version);
-  if (!isServedLocally && head === "apis" && rest.length === 2 && options.aggregator.has(group, version)) {
-    const forward = (): Promise<void> =>
-      options.aggregator.serve(group, version, { request, reply, user, open: server.streams });
-    return flowControl ? flowControl.waitExternal(forward) : forward();
-  }
+  const [root, ...groupAndVersion] =
+    parsed.type === "other" ? parsed.parts : ["apis", parsed.path.group, parsed.path.version];
+  const [group = "", version = ""] = groupAndVersion;
+  const namesGroupVersion = root === "apis" && groupAndVersion.length === 2;
+  if (namesGroupVersion && !kinds.hasVersion(group, version) && options.aggregator.has(group, version))
+    return runExternal(request, () =>
+      options.aggregator.serve(group, version, { request, reply, user, open: server.streams }),
+    );
+
   if (parsed.type === "other")
     return options.nonResource({ pathname, parts: parsed.parts, query, request, reply, user, open: server.streams });
-  const { resource } = parsed.path;
+
+  if (!checkResourceRoute(kinds, parsed.path, request.method)) return plainNotFound(reply);
+  return serveResource(options, server, { user, path: parsed.path, query, request, reply });
+}
+
+/** Runs work that another server or thread does, and tells flow control that the request is waiting for it. */
+const runExternal = ({ flowControl }: FastifyRequest, work: () => Promise<void>): Promise<void> =>
+  flowControl ? flowControl.waitExternal(work) : work();
+
+/**
+ * Returns whether a resource path has a route. Throws for an unsupported method, and for an upstream resource whose
+ * group this cluster does not serve.
+ */
+function checkResourceRoute(kinds: KindCatalogue, path: ResourcePath, method: string): boolean {
+  const { group, version, resource, subresource } = path;
   if (!kinds.hasGroup(group)) {
-    if (isUpstreamResource(group, version, resource) && serves(kinds.release, parsed.path))
-      throw resourceError(parsed.path, resource);
-    return plainNotFound(reply);
+    if (isUpstreamResource(group, version, resource) && serves(kinds.release, path))
+      throw resourceError(path, resource);
+    return false;
   }
-  if (!kinds.isBuiltInGroup(group) && !isCustomPath(kinds, parsed.path, request.method)) return plainNotFound(reply);
-  // upstream routes HEAD and OPTIONS only for the proxy subresource
-  const methods = parsed.path.subresource === "proxy" ? METHODS : RESOURCE_METHODS;
-  if (isServedLocally && kinds.isBuiltInGroup(group) && !methods.includes(request.method)) throw methodNotSupported();
-  const { faults, replicas } = options;
-  const apiRequest: ResourceRequest = { user, path: parsed.path, query, request, reply };
+  if (!kinds.isBuiltInGroup(group)) return isCustomPath(kinds, path, method);
+
+  // Upstream routes HEAD and OPTIONS only for the proxy subresource.
+  const methods = subresource === "proxy" ? METHODS : RESOURCE_METHODS;
+  if (kinds.hasVersion(group, version) && !methods.includes(method)) throw methodNotSupported();
+  return true;
+}
+
+/** Serves a resource request, subject to injected faults. An expensive write goes to a worker thread. */
+function serveResource(
+  { faults, replicas, services }: AppOptions,
+  server: DispatchServices,
+  apiRequest: ResourceRequest,
+): Promise<void> {
+  const { user, path, query, request, reply } = apiRequest;
   const run = (dispatchServices: DispatchServices): Promise<void> => {
-    if (!replicas || !isExpensiveWrite(request, () => findStoredEntry(options.services, parsed.path)))
-      return dispatch(dispatchServices, apiRequest);
-    const forward = (): Promise<void> => replicas.serve(request, reply, user, query);
-    return flowControl ? flowControl.waitExternal(forward) : forward();
+    if (replicas && isExpensiveWrite(request, () => findStoredEntry(services, path)))
+      return runExternal(request, () => replicas.serve(request, reply, user, query));
+    return dispatch(dispatchServices, apiRequest);
   };
   return faults?.isEmpty === false ? serveWithFaults(faults, server, apiRequest, run) : run(server);
 }

@@ -84,13 +84,17 @@ export async function decodeBody(
       release,
     }),
   );
+
   object.metadata ??= {};
   if (!expected.schema.builtIn) checkTypeMeta(kind, object);
   const error = kind.conversionFault?.(object);
   if (error !== undefined)
     throw badRequest(`${kind.kind} in version ${quote(kind.version)} cannot be handled as a ${kind.kind}: ${error}`);
+
   notePrunedFields(ctx, expected.schema, strictErrors);
-  if (ctx.fieldValidation === "Warn") for (const message of strictErrors) ctx.warn(message);
+  if (ctx.fieldValidation === "Warn") {
+    for (const message of strictErrors) ctx.warn(message);
+  }
   return object;
 }
 
@@ -124,32 +128,40 @@ function checkDeleteOptions({ group, version, kind }: GroupVersionKind): void {
 
 const YAML_ERROR_PREFIX = "error converting YAML to JSON: ";
 
+function checkObjectOrNull(value: unknown): void {
+  if (typeof value === "object" && !Array.isArray(value)) return;
+  const scalarType = typeof value === "boolean" ? "bool" : typeof value;
+  const description = Array.isArray(value) ? "array" : scalarType;
+  throw new DecodeError(
+    `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${description} into Go value of type map[string]interface {}`,
+  );
+}
+
+/** Words the error for an apply patch that cannot be decoded. */
+function applyErrorMessage({ message }: DecodeError, body: Buffer, { features }: Release): string {
+  const isYamlError = /^(yaml: |unsupported map key|json: unsupported value)/.test(message);
+  const detail = isYamlError ? YAML_ERROR_PREFIX + message : message;
+  if (!features.EarlyPatchDecoding) return `error decoding YAML: ${detail}`;
+
+  // With EarlyPatchDecoding, upstream first converts the patch to JSON (yaml.ToJSON), unless the body starts with "{".
+  // That step reports YAML errors with its own message.
+  if (isYamlError && !/^\s*\{/.test(body.toString())) return `error encoding patch: ${message}`;
+  return `error decoding patch: ${detail}`;
+}
+
 /** Parses a YAML or JSON apply patch, and reports its duplicate keys. */
 export async function decodeApply(
   request: FastifyRequest,
-  { features }: Release,
+  release: Release,
 ): Promise<{ body: unknown; strictErrors: readonly string[] }> {
   const { yamlToJson } = await loadYamlCodec();
   try {
     const { value, duplicates } = await yamlToJson(bodyBytes(request));
-    if (value !== null && (typeof value !== "object" || Array.isArray(value))) {
-      const scalarType = typeof value === "boolean" ? "bool" : typeof value;
-      const description = Array.isArray(value) ? "array" : scalarType;
-      throw new DecodeError(
-        `error unmarshaling JSON: while decoding JSON: json: cannot unmarshal ${description} into Go value of type map[string]interface {}`,
-      );
-    }
+    checkObjectOrNull(value);
     return { body: toPlainJson((value ?? {}) as ExactJson), strictErrors: duplicates };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    const isYamlError = /^(yaml: |unsupported map key|json: unsupported value)/.test(error.message);
-    // With EarlyPatchDecoding, upstream first converts the patch to JSON (yaml.ToJSON), and that step reports YAML
-    // errors with its own message. It skips bodies that start with "{".
-    if (features.EarlyPatchDecoding && isYamlError && !/^\s*\{/.test(bodyBytes(request).toString()))
-      throw badRequest(`error encoding patch: ${error.message}`);
-    throw badRequest(
-      `error decoding ${features.EarlyPatchDecoding ? "patch" : "YAML"}: ${isYamlError ? YAML_ERROR_PREFIX : ""}${error.message}`,
-    );
+    throw badRequest(applyErrorMessage(error, bodyBytes(request), release));
   }
 }
 

@@ -1,6 +1,15 @@
-import { fieldsOf } from "../../api/kinds/schema/index.js";
+import { fieldsOf, type TypeRef } from "../../api/kinds/schema/index.js";
 import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
 import { booleanParameter } from "./query.js";
+
+/** Reads a query parameter as the given type: a list of strings or numbers, a boolean, or else a string. */
+function readParameter(query: URLSearchParams, name: string, type: TypeRef): unknown {
+  if (type.k === "list") {
+    const values = query.getAll(name);
+    return type.of.k === "scalar" && type.of.name === "string" ? values : values.map(Number);
+  }
+  return type.k === "scalar" && type.name === "bool" ? booleanParameter(query, name) : query.get(name);
+}
 
 /**
  * Parses the options of a connect subresource, such as PodExecOptions. Each field comes from the query parameter of the
@@ -11,12 +20,7 @@ export function connectOptions({ name }: BuiltInSchema, query: URLSearchParams, 
   const options: Record<string, unknown> = {};
   for (const [field, { type }] of fieldsOf(name)) {
     if (field === "path") options[field] = path;
-    if (field === "path" || !query.has(field)) continue;
-    if (type.k === "list")
-      options[field] =
-        type.of.k === "scalar" && type.of.name === "string" ? query.getAll(field) : query.getAll(field).map(Number);
-    else
-      options[field] = type.k === "scalar" && type.name === "bool" ? booleanParameter(query, field) : query.get(field);
+    else if (query.has(field)) options[field] = readParameter(query, field, type);
   }
   return options;
 }

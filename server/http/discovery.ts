@@ -15,10 +15,8 @@ interface DiscoverySubresource {
 /** Lists the subresources of a kind. Those of built-in kinds are sorted by name. */
 function subresourcesOf(kind: Kind): DiscoverySubresource[] {
   const subresources: DiscoverySubresource[] = [];
-  for (const name of [
-    ...(kind.status ? ["status"] : []),
-    ...(kind.views ?? []).map((subresource) => subresource.name),
-  ]) {
+  const viewNames = [...(kind.status ? ["status"] : []), ...(kind.views ?? []).map((view) => view.name)];
+  for (const name of viewNames) {
     const view = getSubresourceView(kind, name);
     if (view) subresources.push({ name, kind: kind.kind, group: "", version: "", verbs: view.verbs });
   }
@@ -32,7 +30,7 @@ function subresourcesOf(kind: Kind): DiscoverySubresource[] {
       version: connect.version ?? "",
       verbs: connect.verbs,
     });
-  // custom resources keep the fixed order status, scale
+  // Custom resources keep a fixed order: status, then scale.
   return kind.schema.builtIn ? subresources.sort((a, b) => (a.name < b.name ? -1 : 1)) : subresources;
 }
 
@@ -46,30 +44,33 @@ const storageVersionHash = (kind: Kind): string => {
   return createHash("sha256").update(`${group}/${storageVersion}/${name}`).digest().subarray(0, 8).toString("base64");
 };
 
+const resourceEntry = (kind: Kind): object => ({
+  name: kind.resource,
+  singularName: kind.singular,
+  namespaced: kind.namespaced,
+  kind: kind.kind,
+  verbs: verbsOf(kind),
+  ...(kind.shortNames?.length ? { shortNames: kind.shortNames } : {}),
+  ...(kind.categories?.length ? { categories: kind.categories } : {}),
+  ...(verbsOf(kind).includes("list") && !kind.computed ? { storageVersionHash: storageVersionHash(kind) } : {}),
+});
+
+const subresourceEntry = (kind: Kind, subresource: DiscoverySubresource): object => ({
+  name: `${kind.resource}/${subresource.name}`,
+  singularName: "",
+  namespaced: kind.namespaced,
+  ...(subresource.group ? { group: subresource.group } : {}),
+  ...(subresource.version ? { version: subresource.version } : {}),
+  kind: subresource.kind,
+  verbs: subresource.verbs,
+});
+
 /** Builds the APIResourceList for a path such as `/apis/apps/v1`. */
 export function resourceList(group: string, version: string, kinds: readonly Kind[]): object {
   const resources: object[] = [];
   for (const kind of sortByResource(kinds)) {
-    resources.push({
-      name: kind.resource,
-      singularName: kind.singular,
-      namespaced: kind.namespaced,
-      kind: kind.kind,
-      verbs: verbsOf(kind),
-      ...(kind.shortNames?.length ? { shortNames: kind.shortNames } : {}),
-      ...(kind.categories?.length ? { categories: kind.categories } : {}),
-      ...(verbsOf(kind).includes("list") && !kind.computed ? { storageVersionHash: storageVersionHash(kind) } : {}),
-    });
-    for (const subresource of subresourcesOf(kind))
-      resources.push({
-        name: `${kind.resource}/${subresource.name}`,
-        singularName: "",
-        namespaced: kind.namespaced,
-        ...(subresource.group ? { group: subresource.group } : {}),
-        ...(subresource.version ? { version: subresource.version } : {}),
-        kind: subresource.kind,
-        verbs: subresource.verbs,
-      });
+    resources.push(resourceEntry(kind));
+    for (const subresource of subresourcesOf(kind)) resources.push(subresourceEntry(kind, subresource));
   }
   const groupVersion = apiVersionOf({ group, version });
   return { kind: "APIResourceList", ...(group ? { apiVersion: "v1" } : {}), groupVersion, resources };
@@ -126,6 +127,7 @@ export function aggregateDiscovery(
   return { ...head, metadata: {}, items };
 }
 
+/** Describes a resource and its subresources for aggregated discovery. */
 function describeResource(kind: Kind): object {
   const subresources = subresourcesOf(kind);
   return {

@@ -66,11 +66,12 @@ export async function remove(
 ): Promise<VerbResponse> {
   rejectUnsafeDelete(services, ctx, options, target);
   if (!origin.collection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
-  // deletion needs only metadata, so it works on the storage version
+  // Deletion needs only the metadata, so it works on the storage version.
   const kind = storedKind(target.kind);
   warnOfPropagation(kind, ctx, options);
   // Read the object first and discard it, so that the request fails if the conversion webhook does.
   if (!ctx.trusted && usesConversionWebhook(target.kind)) await readOne(services, target, () => {});
+
   const key = storageKey(kind, target.namespace, target.name);
   const deletion: Deletion = { target, options, origin };
   let outcome: DeletionOutcome = "gone";
@@ -79,6 +80,7 @@ export async function remove(
     outcome = plannedOutcome;
     return decision;
   });
+
   // If the object is not removed at once, the status code is 202 for `orphanDependents=false`, and 200 otherwise.
   // Source: handlers.DeleteResource.
   const pendingCode = options.orphanDependents === false ? 202 : 200;
@@ -98,12 +100,13 @@ export async function remove(
       ? retryWhilePending(() => entryResponse(pendingCode, target.kind, entry))
       : objectResponse(pendingCode, await servedObject());
   }
+
   // The outcome is "zero-grace": the object is now marked, and a second commit removes it.
   if (ctx.dryRun) return objectResponse(200, await servedObject());
   const removal = await commit(services, ctx, kind, key, (current, attempt) => {
     if (!current || current.metadata.uid !== result.object.metadata.uid)
       return { action: "none", object: result.object };
-    // upstream runs admission again, on the marked object
+    // Upstream runs admission again, on the marked object.
     admit(attempt, ctx, deletion, { ...options, gracePeriodSeconds: 0 }, current);
     return { action: "delete", object: current };
   });
@@ -146,6 +149,8 @@ function planDeletion(
     const next = canonicalize(kind, object, current);
     return sameContent(next, current) ? { action: "none", object: current } : { action: "put", object: next };
   };
+
+  // A resource's hook can replace the standard deletion with a write of its own.
   const override = getResourceHook(services, kind)?.beginDelete?.(current, options, ctx, services);
   if (override) {
     if (override.put !== current) admit(services, ctx, deletion, override.options ?? options, current);
@@ -159,11 +164,13 @@ function planDeletion(
     ...current,
     metadata: { ...current.metadata },
   };
-  const grace = applyGracePeriod(services, kind, object.metadata, object, options);
+  const grace = applyGracePeriod(services, kind, object, options);
   if (grace === "pending") return [{ action: "none", object: current }, "pending"];
-  // admission sees the grace period that the kind's strategy chose
+
+  // Admission sees the grace period that the kind's strategy chose.
   const hasNewGracePeriod = grace !== undefined && !current.metadata.deletionTimestamp;
   admit(services, ctx, deletion, hasNewGracePeriod ? { ...options, gracePeriodSeconds: grace } : options, current);
+
   object.metadata.finalizers = deletionFinalizers(kind, object.metadata, options);
   const hasFinalizers = (object.metadata.finalizers?.length ?? 0) > 0;
   if (grace === undefined) {
@@ -191,7 +198,7 @@ function admit(
     namespace,
     name: origin.collection ? "" : target.name,
     object: undefined,
-    // converted lazily, because most plugins ignore deletions
+    // The object is converted lazily, because most plugins ignore deletions.
     get old() {
       return toServedVersion(kind, current, services);
     },
@@ -217,14 +224,13 @@ export function checkPreconditions(
 }
 
 /**
- * Sets the deletion timestamp and grace period on `meta`, and returns the grace period in seconds. Returns undefined if
+ * Sets the object's deletion timestamp and grace period, and returns the grace period in seconds. Returns undefined if
  * the deletion is not graceful, and "pending" if the object is already terminating with the same or a shorter grace
  * period. Source: rest.BeforeDelete.
  */
 function applyGracePeriod(
   services: DecisionServices,
   kind: Kind,
-  meta: ObjectMeta,
   object: ApiObject,
   options: DeleteParameters,
 ): number | undefined | "pending" {
@@ -232,27 +238,42 @@ function applyGracePeriod(
   // A negative grace period counts as one second.
   const requested =
     options.gracePeriodSeconds !== undefined && options.gracePeriodSeconds < 0 ? 1 : options.gracePeriodSeconds;
+  const meta = object.metadata;
   if (meta.deletionTimestamp) {
     const currentGrace = meta.deletionGracePeriodSeconds;
     if (!currentGrace) return undefined;
     if (requested === undefined || requested >= currentGrace) return "pending";
-    let period = requested;
-    // Shorten the grace period, counting from the original deletion request.
-    let deadline = Date.parse(meta.deletionTimestamp) - milliseconds(currentGrace) + milliseconds(requested);
-    if (deadline < services.now()) {
-      deadline = services.now();
-      if (period !== 0) period = 1;
-    }
-    meta.deletionTimestamp = timestamp(deadline);
-    meta.deletionGracePeriodSeconds = period;
-    return period;
+    const deletedAt = Date.parse(meta.deletionTimestamp) - milliseconds(currentGrace);
+    return shortenGracePeriod(services, meta, deletedAt, requested);
   }
+
   const grace = kind.gracefulDeletion.gracePeriod(object, requested);
   if (grace === undefined) return undefined;
   meta.deletionTimestamp = timestamp(services.now() + milliseconds(grace));
   meta.deletionGracePeriodSeconds = grace;
   if (meta.generation) meta.generation++;
   return grace;
+}
+
+/**
+ * Sets a shorter grace period, counted from the original deletion at `deletedAt`, and returns it. If that period has
+ * already passed, the deadline is now, and a nonzero period becomes one second.
+ */
+function shortenGracePeriod(
+  services: DecisionServices,
+  meta: ObjectMeta,
+  deletedAt: number,
+  requested: number,
+): number {
+  let period = requested;
+  let deadline = deletedAt + milliseconds(requested);
+  if (deadline < services.now()) {
+    deadline = services.now();
+    if (period !== 0) period = 1;
+  }
+  meta.deletionTimestamp = timestamp(deadline);
+  meta.deletionGracePeriodSeconds = period;
+  return period;
 }
 
 /** Marks an object as terminating from now on, with a grace period of zero. Source: registry.markAsDeleting. */
@@ -273,34 +294,27 @@ export function deletionFinalizers(
   options: DeleteParameters,
 ): string[] | undefined {
   const existing = meta.finalizers ?? [];
-  const orphan =
-    shouldSetFinalizer(options, "Orphan", existing, ORPHAN, FOREGROUND) ?? kind.defaultPropagation === "orphan";
-  const foreground =
-    options.orphanDependents === undefined &&
-    (shouldSetFinalizer(options, "Foreground", existing, FOREGROUND, ORPHAN) ?? false);
-  const finalizers = existing.filter((f) => f !== ORPHAN && f !== FOREGROUND);
-  if (orphan) finalizers.push(ORPHAN);
-  if (foreground) finalizers.push(FOREGROUND);
-  const isUnchanged = finalizers.length === existing.length && finalizers.every((f) => contains(existing, f));
+  const policy = effectivePropagation(kind, existing, options);
+  const finalizers = existing.filter((name) => name !== ORPHAN && name !== FOREGROUND);
+  if (policy === "Orphan") finalizers.push(ORPHAN);
+  if (policy === "Foreground") finalizers.push(FOREGROUND);
+  const isUnchanged = finalizers.length === existing.length && finalizers.every((name) => contains(existing, name));
   return isUnchanged ? meta.finalizers : finalizers;
 }
 
 /**
- * Whether a deletion policy's finalizer should be set. Explicit options take precedence over existing finalizers.
- * Returns undefined if there are neither.
+ * Takes the propagation policy from the options, or else from the object's finalizers, or else from the kind's default.
  */
-function shouldSetFinalizer(
-  options: DeleteParameters,
-  policy: string,
+function effectivePropagation(
+  kind: Pick<Kind, "defaultPropagation">,
   finalizers: readonly string[],
-  finalizer: string,
-  opposingFinalizer: string,
-): boolean | undefined {
-  if (options.orphanDependents !== undefined) return policy === "Orphan" ? options.orphanDependents : false;
-  if (options.propagationPolicy) return options.propagationPolicy === policy;
-  for (const f of finalizers) {
-    if (f === finalizer) return true;
-    if (f === opposingFinalizer) return false;
+  options: DeleteParameters,
+): string {
+  if (options.orphanDependents !== undefined) return options.orphanDependents ? "Orphan" : "Background";
+  if (options.propagationPolicy) return options.propagationPolicy;
+  for (const name of finalizers) {
+    if (name === ORPHAN) return "Orphan";
+    if (name === FOREGROUND) return "Foreground";
   }
-  return undefined;
+  return kind.defaultPropagation === "orphan" ? "Orphan" : "Background";
 }

@@ -50,6 +50,19 @@ function toUint(value: CelValue): CelValue {
   return new Uint(BigInt(value));
 }
 
+const DECIMAL_FLOAT = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
+
+/** Parses a hexadecimal float, such as `0x1.8p3`. Returns undefined if it is invalid. */
+function parseHexFloat(digits: string): number | undefined {
+  const hex = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?p([+-]?\d+)$/i.exec(digits);
+  if (!hex) return undefined;
+  const [, sign, integerPart = "", fraction = "", power] = hex;
+  if (integerPart + fraction === "") return undefined;
+  // The exponent is binary, and each fraction digit is 4 bits.
+  const magnitude = Number(`0x${integerPart}${fraction}`) * 2 ** (Number(power) - 4 * fraction.length);
+  return sign === "-" ? -magnitude : magnitude;
+}
+
 /** Parses a float like Go's strconv.ParseFloat. Returns undefined if it is invalid or out of range. */
 function parseFloat64(text: string): number | undefined {
   const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(text);
@@ -58,21 +71,11 @@ function parseFloat64(text: string): number | undefined {
     if (infinity) return sign === "-" ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
     return sign ? undefined : Number.NaN;
   }
+
   // An underscore may appear only between two digits, or after 0x.
   if (/_(?![0-9a-f])|(?<![0-9a-fx])_/i.test(text)) return undefined;
   const digits = text.replaceAll("_", "");
-  // A hexadecimal float, such as `0x1.8p3`. Its exponent is binary, and each fraction digit is 4 bits.
-  const hex = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?p([+-]?\d+)$/i.exec(digits);
-  let value: number;
-  if (hex) {
-    const [, sign, integerPart = "", fraction = "", power] = hex;
-    if (integerPart + fraction === "") return undefined;
-    value =
-      Number(`0x${integerPart}${fraction}`) * 2 ** (Number(power) - 4 * fraction.length) * (sign === "-" ? -1 : 1);
-  } else {
-    if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i.test(digits)) return undefined;
-    value = Number(digits);
-  }
+  const value = DECIMAL_FLOAT.test(digits) ? Number(digits) : parseHexFloat(digits);
   return Number.isFinite(value) ? value : undefined;
 }
 
@@ -110,8 +113,10 @@ const BOOLS: Readonly<Record<string, boolean>> = {
   ...Object.fromEntries(["0", "f", "F", "FALSE", "false", "False"].map((text) => [text, false])),
 };
 
-const toBool = (value: CelValue): CelValue =>
-  typeof value === "string" ? (Object.hasOwn(BOOLS, value) ? BOOLS[value] : conversionError(value, "bool")) : value;
+function toBool(value: CelValue): CelValue {
+  if (typeof value !== "string") return value;
+  return Object.hasOwn(BOOLS, value) ? BOOLS[value] : conversionError(value, "bool");
+}
 
 function toTimestamp(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * NANOS_PER_SECOND);

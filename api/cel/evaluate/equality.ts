@@ -19,8 +19,10 @@ export function equals(a: CelValue, b: CelValue): boolean {
   if (typeof a !== "object" && typeof b !== "object") return a === b;
   if (a === null || b === null) return a === b;
   if (Array.isArray(a)) return Array.isArray(b) && (a instanceof UnorderedList ? a.isSame(b, equals) : sameList(a, b));
+
   const order = compareNumbers(a, b);
   if (order !== undefined) return order === 0;
+
   if (typeof a !== "object" || typeof b !== "object") return false;
   if (a instanceof Uint8Array) return b instanceof Uint8Array && Buffer.compare(a, b) === 0;
   if (isMap(a)) return isMap(b) && sameMap(a, b);
@@ -60,7 +62,10 @@ function sameObject(a: PlainMap, b: PlainMap): boolean {
   return keys.every((key) => Object.hasOwn(b, key) && equals(a[key], b[key]));
 }
 
-const threeWayCompare = (a: number | bigint, b: number | bigint): number => (a < b ? -1 : a > b ? 1 : 0);
+function threeWayCompare(a: number | bigint, b: number | bigint): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
 
 /** Compares two numbers of any numeric types. Returns NaN if either is NaN, or undefined if either is not a number. */
 function compareNumbers(a: CelValue, b: CelValue): number | undefined {

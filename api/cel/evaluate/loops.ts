@@ -4,7 +4,7 @@
  * interpreter/interpretable.go evalFold, folder.
  */
 import { KEYS_PER_COST_UNIT, surcharge } from "../cost/runtime.js";
-import { CelMap, isMap, mapEntries, mapKeys, mapSize } from "./maps.js";
+import { type AnyMap, CelMap, isMap, mapEntries, mapKeys, mapSize } from "./maps.js";
 import { type CelResult, type CelStep, charge, type EvaluationFrame, isFailed, NO_SUCH_OVERLOAD } from "./step.js";
 import { goType } from "./text.js";
 import { CelError, type CelList, type CelValue } from "./values.js";
@@ -38,45 +38,49 @@ function copyAccumulator(start: CelValue | undefined): CelValue | undefined {
   return start instanceof CelMap && start.size === 0 ? new CelMap() : start;
 }
 
-/** Runs the loop over a range, and returns its result. */
-type LoopRunner = (frame: EvaluationFrame, range: CelValue) => CelResult;
-
-function createRunner(loop: CelLoop): LoopRunner {
+/** Runs one iteration with these values for the loop's variables. Returns whether the loop continues. */
+function runIteration(loop: CelLoop, frame: EvaluationFrame, first: CelResult, second?: CelResult): boolean {
   const { condition, step, accumulatorSlot, variableSlot, secondVariableSlot } = loop;
-  /** Runs one iteration; returns whether the loop continues. */
-  const iterate = (frame: EvaluationFrame, first: CelResult, second: CelResult | undefined): boolean => {
-    const { slots } = frame;
-    slots[variableSlot] = first;
-    if (secondVariableSlot !== undefined) slots[secondVariableSlot] = second;
-    if (condition(frame) === false) return false;
-    slots[accumulatorSlot] = step(frame);
-    // Charging 0 only checks the cost limit.
-    charge(frame, 0);
-    return true;
-  };
-  /** Runs all iterations. Returns an error if the range is neither a list nor a map. */
-  const iterateAll = (frame: EvaluationFrame, range: CelValue): CelResult | undefined => {
-    if (Array.isArray(range)) {
-      for (let i = 0; i < range.length; i++) {
-        const shouldContinue =
-          secondVariableSlot === undefined
-            ? iterate(frame, range[i] as CelValue, undefined)
-            : iterate(frame, i, range[i]);
-        if (!shouldContinue) break;
-      }
-      return undefined;
+  const { slots } = frame;
+  slots[variableSlot] = first;
+  if (secondVariableSlot !== undefined) slots[secondVariableSlot] = second;
+  if (condition(frame) === false) return false;
+  slots[accumulatorSlot] = step(frame);
+  // Charging 0 only checks the cost limit.
+  charge(frame, 0);
+  return true;
+}
+
+/** With one variable, the loop gets each element. With two, it gets the index and the element. */
+function iterateList(loop: CelLoop, frame: EvaluationFrame, list: CelList): void {
+  const hasTwoVariables = loop.secondVariableSlot !== undefined;
+  for (let i = 0; i < list.length; i++) {
+    const shouldContinue = hasTwoVariables ? runIteration(loop, frame, i, list[i]) : runIteration(loop, frame, list[i]);
+    if (!shouldContinue) break;
+  }
+}
+
+/** With one variable, the loop gets each key. With two, it gets the key and the value. */
+function iterateMap(loop: CelLoop, frame: EvaluationFrame, map: AnyMap): void {
+  charge(frame, surcharge(mapSize(map), KEYS_PER_COST_UNIT));
+  if (loop.secondVariableSlot === undefined) {
+    for (const key of mapKeys(map)) {
+      if (!runIteration(loop, frame, key)) break;
     }
-    if (!isMap(range)) return notIterable(range, secondVariableSlot !== undefined);
-    charge(frame, surcharge(mapSize(range), KEYS_PER_COST_UNIT));
-    if (secondVariableSlot === undefined) {
-      for (const key of mapKeys(range)) if (!iterate(frame, key, undefined)) break;
-    } else for (const [key, value] of mapEntries(range)) if (!iterate(frame, key, value)) break;
-    return undefined;
-  };
-  return (frame, range) => {
-    frame.slots[accumulatorSlot] = copyAccumulator(loop.start);
-    return iterateAll(frame, range) ?? loop.result(frame);
-  };
+  } else {
+    for (const [key, value] of mapEntries(map)) {
+      if (!runIteration(loop, frame, key, value)) break;
+    }
+  }
+}
+
+/** Runs the loop and returns its result, or an error if the range is neither a list nor a map. */
+function runLoop(loop: CelLoop, frame: EvaluationFrame, range: CelValue): CelResult {
+  frame.slots[loop.accumulatorSlot] = copyAccumulator(loop.start);
+  if (Array.isArray(range)) iterateList(loop, frame, range);
+  else if (isMap(range)) iterateMap(loop, frame, range);
+  else return notIterable(range, loop.secondVariableSlot !== undefined);
+  return loop.result(frame);
 }
 
 /**
@@ -88,39 +92,39 @@ export interface CelQuantifier {
   readonly shortCircuitOn: boolean;
 }
 
-/** Returns a fast path for `all` and `exists` over a list. Charges the same cost as the general loop. */
-function createQuantifierRunner(
+/** A fast path for `all` and `exists` over a list. Charges the same cost as the general loop. */
+function runQuantifier(
   { variableSlot }: CelLoop,
   { predicate, shortCircuitOn }: CelQuantifier,
-): (frame: EvaluationFrame, list: CelList) => CelResult {
+  frame: EvaluationFrame,
+  list: CelList,
+): CelResult {
   // Charge what the general loop's condition would cost: 3 for `exists`, which tests `@not_strictly_false(!accu)`, and
   // 2 for `all`, which has no `!`.
   const conditionCost = shortCircuitOn ? 3 : 2;
-  return (frame, list) => {
-    let result: CelResult = !shortCircuitOn;
-    for (let i = 0; i < list.length; i++) {
-      charge(frame, conditionCost);
-      if (result === shortCircuitOn) break;
-      frame.slots[variableSlot] = list[i];
-      // The general loop pays 1 for reading the accumulator in each step. It pays 1 more to read the result, which is
-      // added after this loop.
-      frame.cost++;
-      const value = predicate(frame);
-      if (value === shortCircuitOn) result = shortCircuitOn;
-      else if (typeof value !== "boolean" && !isFailed(result)) result = isFailed(value) ? value : NO_SUCH_OVERLOAD;
-    }
+  let result: CelResult = !shortCircuitOn;
+  for (let i = 0; i < list.length; i++) {
+    charge(frame, conditionCost);
+    if (result === shortCircuitOn) break;
+    frame.slots[variableSlot] = list[i];
+    // The general loop pays 1 for reading the accumulator in each step. It pays 1 more to read the result, which is
+    // added after this loop.
     frame.cost++;
-    return result;
-  };
+    const value = predicate(frame);
+    if (value === shortCircuitOn) result = shortCircuitOn;
+    // Remember the first error, but continue, because a later element may still decide the result.
+    else if (typeof value !== "boolean" && !isFailed(result)) result = isFailed(value) ? value : NO_SUCH_OVERLOAD;
+  }
+  frame.cost++;
+  return result;
 }
 
 export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): CelStep {
-  const run = createRunner(loop);
-  const runList = quantifier ? createQuantifierRunner(loop, quantifier) : run;
   return (frame) => {
     const range = loop.range(frame);
     if (isFailed(range)) return range;
-    return Array.isArray(range) ? runList(frame, range) : run(frame, range);
+    if (quantifier && Array.isArray(range)) return runQuantifier(loop, quantifier, frame, range);
+    return runLoop(loop, frame, range);
   };
 }
 
@@ -129,7 +133,7 @@ export function appendStep(accumulatorSlot: number, element: CelStep, listCost: 
   return (frame) => {
     const value = element(frame);
     const list = frame.slots[accumulatorSlot] as CelResult;
-    // charge for reading the accumulator, building the one-element list, and concatenating
+    // Charge for reading the accumulator, building the one-element list, and concatenating.
     frame.cost += 1 + listCost + 1;
     if (isFailed(list)) return list;
     if (isFailed(value)) return value;

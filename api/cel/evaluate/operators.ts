@@ -16,19 +16,19 @@ const isInt = (value: CelValue): value is Int64 => typeof value === "number" || 
 
 /** An operator's implementations for two integers and for two doubles. */
 interface Arithmetic {
-  readonly integer: (a: bigint, b: bigint) => bigint;
-  /** The implementation for doubles. `%` has none. */
-  readonly fraction?: (a: number, b: number) => number;
+  readonly onIntegers: (a: bigint, b: bigint) => bigint;
+  /** Absent for `%`, which does not accept doubles. */
+  readonly onDoubles?: (a: number, b: number) => number;
 }
 
 const nonZero = (b: bigint, what: string): bigint => (b === 0n ? fail(`${what} by zero`) : b);
 
 const ARITHMETIC: Readonly<Record<string, Arithmetic>> = {
-  "_+_": { integer: (a, b) => a + b, fraction: (a, b) => a + b },
-  "_-_": { integer: (a, b) => a - b, fraction: (a, b) => a - b },
-  "_*_": { integer: (a, b) => a * b, fraction: (a, b) => a * b },
-  "_/_": { integer: (a, b) => a / nonZero(b, "division"), fraction: (a, b) => a / b },
-  "_%_": { integer: (a, b) => a % nonZero(b, "modulus") },
+  "_+_": { onIntegers: (a, b) => a + b, onDoubles: (a, b) => a + b },
+  "_-_": { onIntegers: (a, b) => a - b, onDoubles: (a, b) => a - b },
+  "_*_": { onIntegers: (a, b) => a * b, onDoubles: (a, b) => a * b },
+  "_/_": { onIntegers: (a, b) => a / nonZero(b, "division"), onDoubles: (a, b) => a / b },
+  "_%_": { onIntegers: (a, b) => a % nonZero(b, "modulus") },
 };
 
 /**
@@ -42,13 +42,14 @@ const omitsOperatorName = (name: string, value: CelValue): boolean =>
   (name === "_+_" && (Array.isArray(value) || value instanceof Uint8Array));
 
 function arithmeticOperator(name: string): BinaryOperator {
-  const { integer, fraction: onDoubles } = ARITHMETIC[name];
+  const { onIntegers, onDoubles } = ARITHMETIC[name];
   return (a, b) => {
-    if (isInt(a)) return isInt(b) ? intOf(integer(BigInt(a), BigInt(b))) : fail("no such overload");
-    if (a instanceof Uint) return b instanceof Uint ? uintOf(integer(a.value, b.value)) : fail("no such overload");
-    if (a instanceof Double && onDoubles)
-      return b instanceof Double ? new Double(onDoubles(a.value, b.value)) : fail("no such overload");
-    return fail(omitsOperatorName(name, a) ? "no such overload" : `no such overload: ${name}`);
+    if (isInt(a) && isInt(b)) return intOf(onIntegers(BigInt(a), BigInt(b)));
+    if (a instanceof Uint && b instanceof Uint) return uintOf(onIntegers(a.value, b.value));
+    if (onDoubles && a instanceof Double && b instanceof Double) return new Double(onDoubles(a.value, b.value));
+
+    const acceptsLeftOperand = isInt(a) || a instanceof Uint || (a instanceof Double && onDoubles !== undefined);
+    return fail(acceptsLeftOperand || omitsOperatorName(name, a) ? "no such overload" : `no such overload: ${name}`);
   };
 }
 
@@ -81,13 +82,12 @@ function isIn(a: CelValue, b: CelValue): boolean {
 
 /** Whether a value supports ordering. Errors for unordered values include the operator's name. */
 const isOrdered = (value: CelValue): boolean =>
-  typeof value === "object"
-    ? value instanceof Double ||
-      value instanceof Uint ||
-      value instanceof Timestamp ||
-      value instanceof CelDuration ||
-      value instanceof Uint8Array
-    : true;
+  typeof value !== "object" ||
+  value instanceof Double ||
+  value instanceof Uint ||
+  value instanceof Timestamp ||
+  value instanceof CelDuration ||
+  value instanceof Uint8Array;
 
 const comparisonOperator =
   (name: string, test: (order: number) => boolean): BinaryOperator =>

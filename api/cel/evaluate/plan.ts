@@ -76,6 +76,7 @@ export class Planner {
 
   constructor(private readonly facts: CheckedExpression["facts"]) {}
 
+  /** The number of slots that a frame needs. */
   get size(): number {
     return this.slotCount;
   }
@@ -123,10 +124,11 @@ export class Planner {
   private planIdentifier(expr: Expr, name: string, scope: CelScope): PlanNode {
     const local = scope.get(name);
     const type = this.facts.typeOf(expr);
-    if (!local && type.kind === "type" && !isRuntimeTypeName(name))
-      throw new ProgramError(`reference to undefined type: ${name}`);
-    if (!local && type.kind === "type")
+    if (!local && type.kind === "type") {
+      if (!isRuntimeTypeName(name)) throw new ProgramError(`reference to undefined type: ${name}`);
       return PlanNode.constant(new TypeValue((type.params[0] as CelType | undefined)?.name ?? "type"));
+    }
+
     const slot = local?.slot ?? this.variables.get(name) ?? this.slotCount++;
     if (!local) this.variables.set(name, slot);
     const unboundError = new CelError(`no such attribute(s): ${name}`);
@@ -146,13 +148,13 @@ export class Planner {
     const [first, second, third] = expr.args.map((arg) => this.plan(arg, scope)) as [PlanNode, PlanNode, PlanNode];
     switch (expr.name) {
       case "_&&_":
-        return PlanNode.step(logicStep(false, first.run, second.run));
+        return PlanNode.step(logicStep(first.run, second.run, { shortCircuitOn: false }));
       case "_||_":
-        return PlanNode.step(logicStep(true, first.run, second.run));
+        return PlanNode.step(logicStep(first.run, second.run, { shortCircuitOn: true }));
       case "_?_:_":
         return planConditional(first.run, second, third);
       default:
-        return planAccess(first, second, expr.name !== "_[_]");
+        return planAccess(first, second, { optional: expr.name !== "_[_]" });
     }
   }
 
@@ -163,26 +165,26 @@ export class Planner {
     const args = nodes.map((node) => this.plan(node, scope));
     const [first, second] = args as [PlanNode, PlanNode];
     const { name } = callee;
+
     if (callee.member && (name === "or" || name === "orValue"))
       return PlanNode.step(alternativeStep(name === "orValue", first.run, second.run, isOptional));
     if (name === "@in" && callee.overloads.length === 1) {
       const membershipTest = planMembership(first.run, second.constant);
       if (membershipTest) return membershipTest;
     }
-    const pattern = REGEX_FUNCTIONS.has(name) ? second?.constant : undefined;
-    const error = typeof pattern === "string" ? regExpError(pattern) : undefined;
-    if (error !== undefined) throw new ProgramError(error);
+
+    const constantPattern = REGEX_FUNCTIONS.has(name) ? second?.constant : undefined;
+    if (typeof constantPattern === "string") checkPattern(constantPattern);
     const step = callStep(
       callee,
       args.map((arg) => arg.run),
       nodes.map((node) => this.facts.typeOf(node)),
-      REGEX_FUNCTIONS.has(name) && second?.constant !== undefined,
+      constantPattern !== undefined,
     );
+
     // Constant folding: a type conversion of a constant is evaluated now. Every other call is left for run time.
-    if (args.length !== 1 || first.constant === undefined || !CONVERSIONS.has(name)) return PlanNode.step(step);
-    const value = step(new EvaluationFrame([], Number.POSITIVE_INFINITY));
-    if (isFailed(value)) throw new ProgramError(value.message);
-    return PlanNode.constant(value);
+    const isConstantConversion = CONVERSIONS.has(name) && args.length === 1 && first.constant !== undefined;
+    return isConstantConversion ? foldToConstant(step) : PlanNode.step(step);
   }
 
   private planList(expr: Expr & { kind: "list" }, scope: CelScope): PlanNode {
@@ -204,29 +206,14 @@ export class Planner {
   }
 
   private planMap(expr: Expr & { kind: "map" }, scope: CelScope): PlanNode {
-    const entries = expr.entries.map(
-      (entry) => [this.plan(entry.key, scope), this.plan(entry.value, scope), entry.optional] as const,
-    );
-    const steps = entries.map(([key, value, optional]) => [key.run, value.run, optional] as const);
-    const build = (frame: EvaluationFrame): CelResult => {
-      const map = new CelMap();
-      for (const [keyStep, valueStep, optional] of steps) {
-        const key = keyStep(frame);
-        if (isFailed(key)) return key;
-        const value = valueStep(frame);
-        if (isFailed(value)) return value;
-        if (!optional) map.set(key, value);
-        else if (!isOptional(value))
-          return new CelError(
-            `cannot initialize optional entry '${goText(key)}' from non-optional value ${goText(value)}`,
-          );
-        else if (value.content === undefined) map.delete(key);
-        else map.set(key, value.content);
-      }
-      return map;
-    };
-    const parts = [...entries.map(([key]) => key), ...entries.map(([, value]) => value)];
-    return planCollection(parts, build, MAP_COST);
+    const entries = expr.entries.map(({ key, value, optional }) => ({
+      key: this.plan(key, scope),
+      value: this.plan(value, scope),
+      optional,
+    }));
+    const steps = entries.map(({ key, value, optional }) => ({ keyStep: key.run, valueStep: value.run, optional }));
+    const parts = entries.flatMap(({ key, value }) => [key, value]);
+    return planCollection(parts, (frame) => buildMap(steps, frame), MAP_COST);
   }
 
   private planStruct(expr: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
@@ -252,10 +239,12 @@ export class Planner {
     const accumulatorSlot = this.slotCount++;
     const variableSlot = this.slotCount++;
     const secondVariableSlot = comprehension.iter2 === undefined ? undefined : this.slotCount++;
+
     const resultScope = new Map([...scope, [comprehension.accumulator, { slot: accumulatorSlot, init: init.run }]]);
     const bodyScope = new Map([...resultScope, [comprehension.iterVar, { slot: variableSlot }]]);
     if (comprehension.iter2 !== undefined && secondVariableSlot !== undefined)
       bodyScope.set(comprehension.iter2, { slot: secondVariableSlot });
+
     const condition = this.plan(comprehension.condition, bodyScope).run;
     const step =
       this.planAppend(comprehension, accumulatorSlot, bodyScope) ?? this.plan(comprehension.step, bodyScope).run;
@@ -293,19 +282,15 @@ export class Planner {
   private planAppend(comprehension: Comprehension, accumulatorSlot: number, scope: CelScope): CelStep | undefined {
     if (!comprehension.accumulator.startsWith("@")) return undefined;
     // The step must have the form `accu + [element]`, or `filter ? accu + [element] : accu`.
-    const [sum, filter] =
-      comprehension.step.kind === "call" && comprehension.step.name === "_?_:_"
-        ? [comprehension.step.args[1], comprehension.step.args[0]]
-        : [comprehension.step, undefined];
+    const { step } = comprehension;
+    const hasFilter = step.kind === "call" && step.name === "_?_:_";
+    const filter = hasFilter ? step.args[0] : undefined;
+    const sum = hasFilter ? step.args[1] : step;
     if (sum?.kind !== "call" || sum.name !== "_+_") return undefined;
     const [accumulator, added] = sum.args;
-    if (
-      accumulator?.kind !== "ident" ||
-      accumulator.name !== comprehension.accumulator ||
-      added?.kind !== "list" ||
-      added.elements.length !== 1
-    )
-      return undefined;
+    if (accumulator?.kind !== "ident" || accumulator.name !== comprehension.accumulator) return undefined;
+    if (added?.kind !== "list" || added.elements.length !== 1) return undefined;
+
     const element = this.plan(added.elements[0], scope);
     const append = appendStep(accumulatorSlot, element.run, element.constant === undefined ? LIST_COST : 0);
     if (!filter) return append;
@@ -313,8 +298,47 @@ export class Planner {
   }
 }
 
+function checkPattern(pattern: string): void {
+  const error = regExpError(pattern);
+  if (error !== undefined) throw new ProgramError(error);
+}
+
+/** Runs a step that reads no variables, without a cost limit. */
+const evaluateNow = (step: CelStep): CelResult => step(new EvaluationFrame([], Number.POSITIVE_INFINITY));
+
+function foldToConstant(step: CelStep): PlanNode {
+  const value = evaluateNow(step);
+  if (isFailed(value)) throw new ProgramError(value.message);
+  return PlanNode.constant(value);
+}
+
+interface CelMapEntrySteps {
+  readonly keyStep: CelStep;
+  readonly valueStep: CelStep;
+  /** Whether the entry is written `?key: value`. */
+  readonly optional: boolean;
+}
+
+/** Evaluates a map literal. An optional entry without a value removes its key. */
+function buildMap(entries: readonly CelMapEntrySteps[], frame: EvaluationFrame): CelResult {
+  const map = new CelMap();
+  for (const { keyStep, valueStep, optional } of entries) {
+    const key = keyStep(frame);
+    if (isFailed(key)) return key;
+    const value = valueStep(frame);
+    if (isFailed(value)) return value;
+
+    if (!optional) map.set(key, value);
+    else if (!isOptional(value))
+      return new CelError(`cannot initialize optional entry '${goText(key)}' from non-optional value ${goText(value)}`);
+    else if (value.content === undefined) map.delete(key);
+    else map.set(key, value.content);
+  }
+  return map;
+}
+
 /** Compiles `&&` or `||`. Either operand can decide the result, even if the other one fails. */
-function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
+function logicStep(a: CelStep, b: CelStep, { shortCircuitOn }: { shortCircuitOn: boolean }): CelStep {
   const failure = (value: CelResult): CelResult => (isFailed(value) ? value : NO_SUCH_OVERLOAD);
   return (frame) => {
     const x = a(frame);
@@ -338,7 +362,8 @@ function planConditional(test: CelStep, whenTrue: PlanNode, whenFalse: PlanNode)
   });
 }
 
-function planAccess(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
+/** Compiles `target[key]`, or the optional forms `target[?key]` and `target.?key`. */
+function planAccess(target: PlanNode, key: PlanNode, { optional }: { optional: boolean }): PlanNode {
   const name = key.constant;
   if (typeof name === "string")
     return PlanNode.attribute((baseCost) => fieldStep(target.asSelectionTarget(baseCost), name, optional));
@@ -356,7 +381,7 @@ function planCollection(
   cost: number,
 ): PlanNode {
   if (parts.every((part) => part.constant !== undefined)) {
-    const value = build(new EvaluationFrame([], Number.POSITIVE_INFINITY));
+    const value = evaluateNow(build);
     if (!isFailed(value)) return PlanNode.constant(value);
   }
   return PlanNode.step((frame) => {

@@ -138,16 +138,22 @@ export function intOf(value: bigint): Int64 {
  * byte per character.
  */
 const HIGH_SURROGATE = /[\ud800-\udbff]/;
+/** Longer strings are tested with `HIGH_SURROGATE` before their code points are counted. */
+const SHORT_TEXT_LENGTH = 50;
+
+const isHighSurrogate = (unit: number): boolean => (unit & 0xfc00) === 0xd800;
+const isLowSurrogate = (unit: number): boolean => (unit & 0xfc00) === 0xdc00;
 
 /** Returns the number of characters in a string: code points, not UTF-16 units. */
 export function codePointCount(text: string): number {
-  if (text.length > 50 && !HIGH_SURROGATE.test(text)) return text.length;
+  if (text.length > SHORT_TEXT_LENGTH && !HIGH_SURROGATE.test(text)) return text.length;
   let count = text.length;
   for (let i = 0; i < text.length - 1; i++) {
     // A high surrogate followed by a low surrogate is one code point.
-    if ((text.charCodeAt(i) & 0xfc00) !== 0xd800 || (text.charCodeAt(i + 1) & 0xfc00) !== 0xdc00) continue;
-    count--;
-    i++;
+    if (isHighSurrogate(text.charCodeAt(i)) && isLowSurrogate(text.charCodeAt(i + 1))) {
+      count--;
+      i++;
+    }
   }
   return count;
 }

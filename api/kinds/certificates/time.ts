@@ -5,14 +5,19 @@
  */
 import { DerError } from "./der.js";
 
-/** Each field's Go layout element, name, minimum and maximum. */
-const FIELDS = [
-  ["01", "month", 1, 12],
-  ["02", "day", 1, 31],
-  ["15", "hour", 0, 23],
-  ["04", "minute", 0, 59],
-] as const;
-const SECOND = ["05", "second", 0, 59] as const;
+/** A two-digit field of a time, with its element in a Go layout. */
+interface DerTimeField {
+  readonly element: string;
+  readonly name: string;
+  readonly min: number;
+  readonly max: number;
+}
+
+const MONTH: DerTimeField = { element: "01", name: "month", min: 1, max: 12 };
+const HOUR: DerTimeField = { element: "15", name: "hour", min: 0, max: 23 };
+const MINUTE: DerTimeField = { element: "04", name: "minute", min: 0, max: 59 };
+const SECOND: DerTimeField = { element: "05", name: "second", min: 0, max: 59 };
+const DAY = "02";
 const ZONE = "Z0700";
 const FRACTION = ".999999999";
 
@@ -20,8 +25,11 @@ const FRACTION = ".999999999";
  * Quotes a string for an error message, as Go's time package does. Each character of `text` stands for one byte.
  * Source: time quote.
  */
-const quote = (text: string): string =>
-  `"${text.replace(/["\\]/g, "\\$&").replace(/[^ -~\x7f]/g, (byte) => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
+function quote(text: string): string {
+  const hexEscape = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`;
+  const escaped = text.replace(/["\\]/g, "\\$&").replace(/[^ -~\x7f]/g, hexEscape);
+  return `"${escaped}"`;
+}
 
 interface TimeLayout {
   readonly year: "06" | "2006";
@@ -29,47 +37,94 @@ interface TimeLayout {
   readonly fraction: boolean;
 }
 
+/** Reads the parts of a time from left to right. `layout` is only quoted in errors. */
+class DerTimeReader {
+  #rest: string;
+
+  constructor(
+    private readonly text: string,
+    private readonly layout: string,
+  ) {
+    this.#rest = text;
+  }
+
+  error(detail: string): DerError {
+    return new DerError(`parsing time ${quote(this.text)}: ${detail}`);
+  }
+
+  /** Reads a number that has as many digits as its layout element. */
+  readDigits(element: string): number {
+    const digits = this.#rest.slice(0, element.length);
+    if (!/^\d+$/.test(digits) || digits.length < element.length) throw this.#syntaxError(element);
+    this.#rest = this.#rest.slice(element.length);
+    return Number(digits);
+  }
+
+  /** Reads the year. A two-digit year lies between 1969 and 2068. */
+  readYear(element: TimeLayout["year"]): number {
+    const year = this.readDigits(element);
+    if (element === "2006") return year;
+    return year + (year >= 69 ? 1900 : 2000);
+  }
+
+  readField({ element, name, min, max }: DerTimeField): number {
+    const value = this.readDigits(element);
+    if (value < min || value > max) throw this.error(`${name} out of range`);
+    return value;
+  }
+
+  /** Reads the fraction of a second, including its separator. Returns "" if there is none. */
+  readFraction(): string {
+    const fraction = /^[.,]\d+/.exec(this.#rest)?.[0] ?? "";
+    this.#rest = this.#rest.slice(fraction.length);
+    return fraction;
+  }
+
+  /** Reads the time zone, `Z` or `±hhmm`, which must end the text. */
+  readZone(): string {
+    const rest = this.#rest;
+    const zone = /^(?:Z|[+-]\d{4})/.exec(rest)?.[0];
+    if (zone === undefined) throw this.#syntaxError(ZONE);
+    if (Number(zone.slice(1, 3)) > 24) throw this.error("time zone offset hour out of range");
+    if (Number(zone.slice(3)) > 60) throw this.error("time zone offset minute out of range");
+    if (rest !== zone) throw this.error(`extra text: ${quote(rest.slice(zone.length))}`);
+    return zone;
+  }
+
+  #syntaxError(element: string): DerError {
+    return new DerError(
+      `parsing time ${quote(this.text)} as ${quote(this.layout)}: cannot parse ${quote(this.#rest)} as ${quote(element)}`,
+    );
+  }
+}
+
+/** Formats a fraction of a second as Go does: with a dot, at most nine digits, and no trailing zeros. */
+const canonicalFraction = (decimals: string): string =>
+  decimals
+    .replace(",", ".")
+    .slice(0, FRACTION.length)
+    .replace(/\.?0*$/, "");
+
 /** Throws unless `text` is a valid time in the given layout, and is written in the canonical form that DER requires. */
 function assertValidTime(text: string, { year: yearLayout, seconds, fraction }: TimeLayout): void {
-  const fields = seconds ? [...FIELDS, SECOND] : FIELDS;
-  const layout = `${yearLayout}${fields.map(([field]) => field).join("")}${fraction ? FRACTION : ""}${ZONE}`;
-  const parseError = (rest: string, field: string) =>
-    new DerError(`parsing time ${quote(text)} as ${quote(layout)}: cannot parse ${quote(rest)} as ${quote(field)}`);
-  const timeError = (detail: string) => new DerError(`parsing time ${quote(text)}: ${detail}`);
-  let rest = text;
-  const readDigits = (count: number, field: string): number => {
-    const found = rest.slice(0, count);
-    if (!/^\d+$/.test(found) || found.length < count) throw parseError(rest, field);
-    rest = rest.slice(count);
-    return Number(found);
-  };
-  const yearDigits = readDigits(yearLayout.length, yearLayout);
-  const year = yearLayout === "2006" ? yearDigits : yearDigits + (yearDigits >= 69 ? 1900 : 2000);
-  const values = fields.map(([field, name, min, max]) => {
-    const value = readDigits(2, field);
-    // The day is checked further down, against the length of its month.
-    if (name !== "day" && (value < min || value > max)) throw timeError(`${name} out of range`);
-    return value;
-  });
-  const [month = 1, day = 1] = values;
-  const decimals = seconds ? (/^[.,]\d+/.exec(rest)?.[0] ?? "") : "";
-  rest = rest.slice(decimals.length);
-  const zone = /^(?:Z|[+-]\d{4})/.exec(rest)?.[0];
-  if (zone === undefined) throw parseError(rest, ZONE);
-  if (Number(zone.slice(1, 3)) > 24) throw timeError("time zone offset hour out of range");
-  if (Number(zone.slice(3)) > 60) throw timeError("time zone offset minute out of range");
-  if (rest !== zone) throw timeError(`extra text: ${quote(rest.slice(zone.length))}`);
-  if (day < 1 || day > new Date(Date.UTC(year, month, 0)).getUTCDate()) throw timeError("day out of range");
+  const clockFields = seconds ? [HOUR, MINUTE, SECOND] : [HOUR, MINUTE];
+  const dateAndTimeLayout = yearLayout + MONTH.element + DAY + clockFields.map(({ element }) => element).join("");
+  const reader = new DerTimeReader(text, dateAndTimeLayout + (fraction ? FRACTION : "") + ZONE);
+
+  const year = reader.readYear(yearLayout);
+  const month = reader.readField(MONTH);
+  const day = reader.readDigits(DAY);
+  for (const field of clockFields) reader.readField(field);
+  const decimals = seconds ? reader.readFraction() : "";
+  const zone = reader.readZone();
+
+  const daysInMonth = new Date(Date.UTC(year, month, 0)).getUTCDate();
+  if (day < 1 || day > daysInMonth) throw reader.error("day out of range");
+
   // Go formats the parsed time again, and requires the result to equal the input.
-  const canonicalFraction = fraction
-    ? decimals
-        .replace(",", ".")
-        .slice(0, FRACTION.length)
-        .replace(/\.?0*$/, "")
-    : "";
-  const dateAndTime = text.slice(0, layout.length - ZONE.length - (fraction ? FRACTION.length : 0));
+  const dateAndTime = text.slice(0, dateAndTimeLayout.length);
   const canonicalZone = /^.0000$/.test(zone) ? "Z" : zone;
-  const serialized = dateAndTime + canonicalFraction + canonicalZone;
+  const serialized = dateAndTime + (fraction ? canonicalFraction(decimals) : "") + canonicalZone;
   if (serialized !== text)
     throw new DerError(
       `asn1: time did not serialize back to the original value and may be invalid: given ${quote(text)}, but serialized as ${quote(serialized)}`,

@@ -11,6 +11,8 @@ import {
 } from "./der.js";
 import { checkGeneralizedTime, checkUTCTime } from "./time.js";
 
+const UNIVERSAL_CLASS = 0;
+
 const latin1 = (content: Buffer): string => content.toString("latin1");
 
 /** Creates a decoder for strings with a restricted character set. Go also accepts * and & in a PrintableString. */
@@ -46,9 +48,9 @@ const STRINGS: Readonly<Record<number, (content: Buffer) => string>> = {
   [TAG.utf8]: utf8,
   [TAG.numeric]: restrictedStringDecoder("NumericString", /^[0-9 ]*$/),
   [TAG.printable]: restrictedStringDecoder("PrintableString", /^[A-Za-z0-9 '()+,\-./:=?*&]*$/),
-  // T.61 is read as Latin-1
+  // T.61 is decoded as Latin-1.
   [TAG.t61]: latin1,
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII may stand in it
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: an IA5String may contain any ASCII character
   [TAG.ia5]: restrictedStringDecoder("IA5String", /^[\x00-\x7f]*$/),
   [TAG.bmp]: bmp,
 };
@@ -66,9 +68,9 @@ const NON_STRING_VALIDATORS: Readonly<Record<number, (content: Buffer) => unknow
  * Decodes a DER string. Returns undefined for non-strings and for types that Go does not support (UniversalString,
  * VisibleString, GeneralString).
  */
-export function decodeDerString({ class: cls, compound, tag, content }: DerElement): string | undefined {
-  // Only primitive elements of the universal class (0) can be strings.
-  if (cls !== 0 || compound) return undefined;
+export function decodeDerString({ class: tagClass, compound, tag, content }: DerElement): string | undefined {
+  // Only primitive elements of the universal class can be strings.
+  if (tagClass !== UNIVERSAL_CLASS || compound) return undefined;
   NON_STRING_VALIDATORS[tag]?.(content);
   return STRINGS[tag]?.(content);
 }

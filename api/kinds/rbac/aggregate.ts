@@ -14,17 +14,27 @@ const ruleKey = (rule: PolicyRule): string =>
     rule.nonResourceURLs ?? [],
   ]);
 
+/**
+ * Returns the other roles that `role` selects, in selector order. A role appears once for each selector that matches
+ * it.
+ */
+function selectedRoles(role: ClusterRole, roles: readonly ClusterRole[]): ClusterRole[] {
+  const selectors = (role.aggregationRule?.clusterRoleSelectors ?? []) as RoleSelector[];
+  return selectors.flatMap((roleSelector) => {
+    const selector = labelSelectorAsSelector(roleSelector);
+    return roles.filter(
+      ({ metadata }) => metadata.name !== role.metadata.name && selector.matches(metadata.labels ?? {}),
+    );
+  });
+}
+
 /** Collects the distinct rules of the roles that `role` selects, in selector order. `roles` must be sorted by name. */
 export function aggregatedRules(role: ClusterRole, roles: readonly ClusterRole[]): PolicyRule[] {
   const result = new Map<string, PolicyRule>();
-  for (const roleSelector of (role.aggregationRule?.clusterRoleSelectors ?? []) as RoleSelector[]) {
-    const selector = labelSelectorAsSelector(roleSelector);
-    for (const other of roles) {
-      if (other.metadata.name === role.metadata.name || !selector.matches(other.metadata.labels ?? {})) continue;
-      for (const rule of other.rules ?? []) {
-        const key = ruleKey(rule);
-        if (!result.has(key)) result.set(key, rule);
-      }
+  for (const other of selectedRoles(role, roles)) {
+    for (const rule of other.rules ?? []) {
+      const key = ruleKey(rule);
+      if (!result.has(key)) result.set(key, rule);
     }
   }
   return [...result.values()];

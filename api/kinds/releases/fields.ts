@@ -30,8 +30,9 @@ const getPlanner = memoizePerSchema((names: FieldNames) => {
   function planStruct(struct: string): RemovalPlan {
     let plan = plans.get(struct);
     if (plan) return plan;
-    // Store an empty plan first, so that a recursive struct does not recurse forever. That is safe for JSONSchemaProps,
-    // which has the same fields in all versions.
+    // Store an empty plan first, so that a struct that contains itself does not recurse forever. Its nested occurrences
+    // are then skipped, which is safe for the recursive JSONSchemaProps: that struct has the same fields in all
+    // versions.
     plans.set(struct, []);
     plan = (structFact(struct)?.fields ?? []).flatMap(({ name, type }): RemovalPlan => {
       if (names[struct]?.includes(name)) return [{ name, type }];
@@ -76,6 +77,8 @@ export function findFields(names: FieldNames, schema: KindSchema, value: unknown
   return found;
 }
 
+const shallowCopy = (value: unknown): object => (Array.isArray(value) ? [...value] : { ...(value as object) });
+
 /**
  * Returns a copy of `value` with `replacement` at each path. If `replacement` is undefined, those fields are deleted.
  * Unchanged parts are shared with `value`.
@@ -84,10 +87,11 @@ export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replace
   if (paths.length === 0) return value;
   const copies = new Set<unknown>();
   const copyOnce = (parent: unknown): Record<string, unknown> => {
-    const copy = copies.has(parent) ? parent : Array.isArray(parent) ? [...parent] : { ...(parent as object) };
+    const copy = copies.has(parent) ? parent : shallowCopy(parent);
     copies.add(copy);
     return copy as Record<string, unknown>;
   };
+
   const root = copyOnce(value);
   for (const path of paths) {
     let parent = root;
@@ -96,8 +100,9 @@ export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replace
       parent[step] = child;
       parent = child;
     }
-    if (replacement === undefined) delete parent[path[path.length - 1]];
-    else parent[path[path.length - 1]] = replacement;
+    const lastStep = path[path.length - 1];
+    if (replacement === undefined) delete parent[lastStep];
+    else parent[lastStep] = replacement;
   }
   return root as T;
 }

@@ -22,6 +22,7 @@ const MAX_SELECTORS = 32;
 const MAX_EXPRESSION = 10 * 1024;
 const MAX_PARAMETERS = 10 * 1024;
 const MAX_CONDITIONS = 4;
+const NO_SIZE_LIMIT = -1;
 
 /** The taint effects, sorted as in upstream's error message. */
 const EFFECTS = ["NoExecute", "NoSchedule", "None"];
@@ -61,7 +62,7 @@ export function validateConfiguration(
   const { driver, parameters } = config.opaque;
   return [
     ...validateDriverName(driver, `${path}.opaque.driver`),
-    ...validateRawObject(parameters, `${path}.opaque.parameters`, isUnchanged ? -1 : MAX_PARAMETERS),
+    ...validateRawObject(parameters, `${path}.opaque.parameters`, isUnchanged ? NO_SIZE_LIMIT : MAX_PARAMETERS),
   ];
 }
 
@@ -86,6 +87,31 @@ export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
   return errors;
 }
 
+/** Checks that no condition occurs twice, either within one list or across the two. */
+function validateDistinctConditions(
+  conditions: readonly string[],
+  failureConditions: readonly string[],
+  path: string,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  const isDuplicate = repeats(conditions);
+  for (const [i, name] of conditions.entries()) {
+    if (isDuplicate[i]) errors.push(duplicate(`${path}.bindingConditions[${i}]`, name));
+  }
+
+  const failurePath = `${path}.bindingFailureConditions`;
+  const isDuplicateFailure = repeats(failureConditions);
+  const conditionNames = new Set(conditions);
+  for (const [i, name] of failureConditions.entries()) {
+    if (isDuplicateFailure[i]) errors.push(duplicate(`${failurePath}[${i}]`, name));
+    if (conditionNames.has(name))
+      errors.push(
+        invalid(`${failurePath}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
+      );
+  }
+  return errors;
+}
+
 /** Validates binding conditions and binding failure conditions. Both lists must be set together, without duplicates. */
 export function validateBindingConditions(
   {
@@ -99,19 +125,9 @@ export function validateBindingConditions(
   const errors = [
     ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, fieldPath),
     ...validateSlice(failureConditions, MAX_CONDITIONS, validateLabelName, failurePath),
+    ...validateDistinctConditions(conditions ?? [], failureConditions ?? [], path),
   ];
-  const isDuplicate = repeats(conditions ?? []);
-  const isDuplicateFailure = repeats(failureConditions ?? []);
-  const conditionNames = new Set(conditions);
-  for (const [i, name] of (conditions ?? []).entries())
-    if (isDuplicate[i]) errors.push(duplicate(`${fieldPath}[${i}]`, name));
-  for (const [i, name] of (failureConditions ?? []).entries()) {
-    if (isDuplicateFailure[i]) errors.push(duplicate(`${failurePath}[${i}]`, name));
-    if (conditionNames.has(name))
-      errors.push(
-        invalid(`${failurePath}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"),
-      );
-  }
+
   const conditionCount = conditions?.length ?? 0;
   const failureCount = failureConditions?.length ?? 0;
   if (conditionCount === 0 && failureCount > 0)

@@ -6,6 +6,7 @@ import type { AuditEvent } from "../../../server/audit/index.js";
 import { FAULT_OPTION_TYPES, parseDelay } from "../../../server/faults/options.js";
 
 export interface ControlMethod {
+  /** The HTTP method and the path of the control route, such as `POST forks`. */
   readonly route: string;
   /** Maps message fields to query parameters, where the names differ. */
   readonly names?: Readonly<Record<string, string>>;
@@ -20,6 +21,9 @@ interface FaultMessage {
   readonly options: Readonly<Record<string, GrpcJson>>;
 }
 
+/**
+ * Converts a fault option to protobuf's JSON format, in which a duration is in seconds and a list is always an array.
+ */
 function faultOption(name: string, value: GrpcJson): GrpcJson {
   const type = FAULT_OPTION_TYPES.get(name);
   if (type === "duration") return `${parseDelay(value as number | string) / 1000}s`;

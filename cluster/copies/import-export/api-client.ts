@@ -9,11 +9,12 @@ export interface JsonApiClient {
   readonly url: string;
   /** Returns the response body. Throws `ApiResponseError`, or a system error if the server is unreachable. */
   get(path: string): Promise<ApiDocument>;
-  send(method: "POST" | "PATCH" | "PUT", path: string, body: object, type?: string): Promise<ApiDocument>;
+  /** Like `get`, but sends a JSON body. `contentType` defaults to `application/json`. */
+  send(method: "POST" | "PATCH" | "PUT", path: string, body: object, contentType?: string): Promise<ApiDocument>;
   close(): void;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: documents of the wire are looked into, not typed
+// biome-ignore lint/suspicious/noExplicitAny: callers read fields of arbitrary JSON responses
 export type ApiDocument = any;
 
 /** The server refused the request, with this message. */
@@ -31,6 +32,20 @@ export class ApiResponseError extends Error {
 const CONCURRENCY = 6;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
 const TIMEOUT_MS = 70_000;
+/** How much of a response that is not JSON is quoted in the error. */
+const MAX_QUOTED_LENGTH = 200;
+
+/** Parses a response body. Throws `ApiResponseError` if the body is not JSON, or the status code is not a success. */
+function parseResponse(code: number, text: string): ApiDocument {
+  let document: ApiDocument;
+  try {
+    document = parseJson(text);
+  } catch {
+    throw new ApiResponseError(code, text.trim().slice(0, MAX_QUOTED_LENGTH) || `the server responded with ${code}`);
+  }
+  if (code >= 300) throw new ApiResponseError(code, document?.message ?? text, document?.reason);
+  return document;
+}
 
 export function createJsonApiClient(access: ServerAccess): JsonApiClient {
   const server = createTransport(access);
@@ -40,16 +55,7 @@ export function createJsonApiClient(access: ServerAccess): JsonApiClient {
     const response = await server.request(method, path, { headers, body, timeoutMs: TIMEOUT_MS });
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
-    const text = Buffer.concat(chunks).toString();
-    const { statusCode: code = 0 } = response;
-    let document: ApiDocument;
-    try {
-      document = parseJson(text);
-    } catch {
-      throw new ApiResponseError(code, text.trim().slice(0, 200) || `the server responded with ${code}`);
-    }
-    if (code >= 300) throw new ApiResponseError(code, document?.message ?? text, document?.reason);
-    return document;
+    return parseResponse(response.statusCode ?? 0, Buffer.concat(chunks).toString());
   };
   return {
     url: access.url,

@@ -37,11 +37,51 @@ export async function syncExportFolder(
   { stays = matchesNothing, isSecret = matchesNothing }: FolderRules = {},
 ): Promise<FolderSyncResult> {
   const oldIndex = await readExportIndex(folder);
-  const changes: [relativePath: string, text: string][] = [];
+  const { newIndex, changes } = await planExport(folder, files, oldIndex);
+
+  await mkdir(folder, { recursive: true });
+  // Write the index first. If this export is interrupted, the next one then knows that the new files are not the
+  // user's.
+  if (changes.size > 0) await writeExportIndex(folder, new Map([...oldIndex, ...newIndex]));
+  for (const [relativePath, text] of changes)
+    await replaceFile(path.join(folder, relativePath), text, isSecret(relativePath) ? PRIVATE_MODE : undefined);
+  // Earlier releases made Secret files world-readable, so restrict the unchanged ones too. Errors are ignored, because
+  // a file may belong to another user.
+  for (const relativePath of newIndex.keys()) {
+    if (isSecret(relativePath)) await chmod(path.join(folder, relativePath), PRIVATE_MODE).catch(() => {});
+  }
+
+  const obsoleteFiles = new Map<string, string>();
+  for (const [relativePath, hash] of oldIndex) {
+    if (files.has(relativePath)) continue;
+    if (stays(relativePath)) newIndex.set(relativePath, hash);
+    else obsoleteFiles.set(relativePath, hash);
+  }
+  const { removed, kept } = await removeUneditedFiles(folder, obsoleteFiles);
+
+  await writeExportIndex(folder, newIndex);
+  return { files: files.size, changed: changes.size, removed, kept };
+}
+
+interface FolderExportPlan {
+  /** The content hash of each exported file, by path. */
+  readonly newIndex: Map<string, string>;
+  /** The content of each file that must be written, by path. */
+  readonly changes: ReadonlyMap<string, string>;
+}
+
+/** Compares `files` with the folder. Throws if one of the user's own files would be overwritten. */
+async function planExport(
+  folder: string,
+  files: ReadonlyMap<string, string>,
+  oldIndex: ReadonlyMap<string, string>,
+): Promise<FolderExportPlan> {
+  const changes = new Map<string, string>();
   const newIndex = new Map<string, string>();
   for (const [relativePath, text] of files) {
     const existing = await readIfExists(folder, relativePath);
-    if (existing !== undefined && !oldIndex.has(relativePath)) {
+    const belongsToUser = existing !== undefined && !oldIndex.has(relativePath);
+    if (belongsToUser) {
       if (existing !== text)
         throw new Error(
           `${path.join(folder, relativePath)} already exists and was not written by an export: move it away, or export into another folder`,
@@ -49,27 +89,19 @@ export async function syncExportFolder(
       continue;
     }
     newIndex.set(relativePath, contentHash(text));
-    if (existing !== text) changes.push([relativePath, text]);
+    if (existing !== text) changes.set(relativePath, text);
   }
-  await mkdir(folder, { recursive: true });
-  // Write the index first. If this export is interrupted, the next one then knows that the new files are not the
-  // user's.
-  if (changes.length > 0) await writeExportIndex(folder, new Map([...oldIndex, ...newIndex]));
-  for (const [relativePath, text] of changes)
-    await replaceFile(path.join(folder, relativePath), text, isSecret(relativePath) ? PRIVATE_MODE : undefined);
-  // Earlier releases made Secret files world-readable, so restrict the unchanged ones too. Errors are ignored, because
-  // a file may belong to another user.
-  for (const relativePath of newIndex.keys())
-    if (isSecret(relativePath)) await chmod(path.join(folder, relativePath), PRIVATE_MODE).catch(() => {});
-  // Remove the files of objects that are gone, unless the user has edited them.
+  return { newIndex, changes };
+}
+
+/** Removes the files that still have the given hashes, and keeps those that the user has edited. */
+async function removeUneditedFiles(
+  folder: string,
+  hashesByPath: ReadonlyMap<string, string>,
+): Promise<Pick<FolderSyncResult, "removed" | "kept">> {
   const kept: string[] = [];
   let removed = 0;
-  for (const [relativePath, hash] of oldIndex) {
-    if (files.has(relativePath)) continue;
-    if (stays(relativePath)) {
-      newIndex.set(relativePath, hash);
-      continue;
-    }
+  for (const [relativePath, hash] of hashesByPath) {
     const existing = await readIfExists(folder, relativePath);
     if (existing === undefined) continue;
     if (contentHash(existing) === hash) {
@@ -77,8 +109,7 @@ export async function syncExportFolder(
       removed++;
     } else kept.push(relativePath);
   }
-  await writeExportIndex(folder, newIndex);
-  return { files: files.size, changed: changes.length, removed, kept };
+  return { removed, kept };
 }
 
 /** Hashes a file's content, ignoring line endings because Git may have converted them. */
@@ -91,16 +122,19 @@ const ignoreMissingFile = (error: NodeJS.ErrnoException): undefined => {
 const readIfExists = (folder: string, relativePath: string): Promise<string | undefined> =>
   readFile(path.join(folder, relativePath), "utf8").catch(ignoreMissingFile);
 
+/** Reads the content hashes of the previously exported files, by path. */
 async function readExportIndex(folder: string): Promise<ReadonlyMap<string, string>> {
   const lines = ((await readIfExists(folder, EXPORT_INDEX_FILE)) ?? "").split(/\r?\n/);
-  // Each line of the index is a hash, two spaces and a path.
-  const entries = lines.map((line) => /^([0-9a-f]{16}) {2}(.+)$/.exec(line)).filter((match) => match !== null);
-  // Ignore paths that lead outside the folder, which an export never writes.
-  return new Map(
-    entries
-      .filter(([, , relativePath]) => isSafeRelativePath(relativePath))
-      .map(([, hash, relativePath]) => [relativePath, hash]),
-  );
+  const hashesByPath = new Map<string, string>();
+  for (const line of lines) {
+    // Each line of the index is a hash, two spaces and a path.
+    const match = /^([0-9a-f]{16}) {2}(.+)$/.exec(line);
+    if (!match) continue;
+    const [, hash, relativePath] = match;
+    // Ignore paths that lead outside the folder, which an export never writes.
+    if (isSafeRelativePath(relativePath)) hashesByPath.set(relativePath, hash);
+  }
+  return hashesByPath;
 }
 
 const isSafeRelativePath = (relativePath: string): boolean =>

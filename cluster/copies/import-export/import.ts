@@ -96,10 +96,16 @@ class Importer {
       ...manifest,
       metadata: { ...manifest.metadata, ...(ownerReferences && { ownerReferences }) },
     };
-    // a Node is created with its status; other kinds may need a separate request for it
+    await this.#writeWithStatus(resource, namespace, object);
+  }
+
+  /** Writes an object, and then its status if that needs a separate request. In that case, removes `object.status`. */
+  async #writeWithStatus(resource: ResourceDescription, namespace: string, object: ConventionalObject): Promise<void> {
+    // A Node is created with its status, although it has a status subresource.
     const hasSeparateStatus = resource.hasStatus && resource.name !== "nodes";
-    const status = hasSeparateStatus ? portableStatus(manifest) : undefined;
+    const status = hasSeparateStatus ? portableStatus(object) : undefined;
     if (hasSeparateStatus) delete object.status;
+
     // Create a finished Job as suspended, so that it does not run again before its status is set.
     const mustSuspend = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec?.suspend !== true;
     const stored = await this.#write(
@@ -109,6 +115,7 @@ class Importer {
     );
     this.#uids.set(objectIdentity(object, namespace), stored.metadata.uid ?? "");
     if (resource.name === "namespaces") this.#knownNamespaces.add(stored.metadata.name ?? "");
+
     const objectPath = `${collectionPath(resource, namespace)}/${encodeURIComponent(stored.metadata.name ?? "")}`;
     if (status) await this.client.send("PATCH", `${objectPath}/status`, { status }, MERGE_PATCH);
     if (mustSuspend)
@@ -130,22 +137,36 @@ class Importer {
         return stored;
       } catch (error) {
         if (!(error instanceof ApiResponseError)) throw error;
-        // creating an existing Service can fail with 422, because its ports are allocated before its name is checked
-        const existing =
-          object.metadata.name && [409, 422].includes(error.code)
-            ? await this.#get(resource, namespace, object.metadata.name)
-            : undefined;
+        const existing = await this.#findExisting(resource, namespace, object, error);
         if (existing)
           return this.#patchExisting(`${path}/${encodeURIComponent(object.metadata.name ?? "")}`, existing, object);
-        // the service account of a new namespace, and the resource of a new CRD, appear a moment later
-        const lacksAccount = error.code === 403 && /serviceaccount "default" not found/.test(error.message);
-        const isRetriable = lacksAccount || (error.code === 404 && this.crdGroups.has(groupOf(resource.apiVersion)));
-        if (!isRetriable || performance.now() > deadline) throw error;
-        if (lacksAccount && performance.now() > startedAt + SERVICE_ACCOUNT_TIMEOUT_MS)
+
+        if (!this.#isRetriable(resource, error) || performance.now() > deadline) throw error;
+        if (lacksDefaultAccount(error) && performance.now() > startedAt + SERVICE_ACCOUNT_TIMEOUT_MS)
           await this.#createDefaultServiceAccount(namespace);
         await sleep(RETRY_DELAY_MS);
       }
     }
+  }
+
+  /** Fetches the object of the same name, if the error from creating the object suggests that one exists. */
+  async #findExisting(
+    resource: ResourceDescription,
+    namespace: string,
+    { metadata }: ApiObject,
+    error: ApiResponseError,
+  ): Promise<ApiObject | undefined> {
+    // Creating an existing Service can fail with 422, because its ports are allocated before its name is checked.
+    const mayExist = error.code === 409 || error.code === 422;
+    return metadata.name && mayExist ? this.#get(resource, namespace, metadata.name) : undefined;
+  }
+
+  /**
+   * Whether a create failed for lack of something that appears shortly: a new namespace's ServiceAccount, or a new
+   * CRD's resource.
+   */
+  #isRetriable(resource: ResourceDescription, error: ApiResponseError): boolean {
+    return lacksDefaultAccount(error) || (error.code === 404 && this.crdGroups.has(groupOf(resource.apiVersion)));
   }
 
   /** Creates a namespace's default ServiceAccount, for a cluster in which no controller does. */
@@ -231,9 +252,9 @@ class Importer {
     const importedUid =
       this.#uids.get(objectIdentity(ownerStub, namespace)) ?? this.#uids.get(objectIdentity(ownerStub, ""));
     if (importedUid) return importedUid;
-    const resource = (await discoverResources(this.client, owner.apiVersion).catch(ignoreNotFound))?.find(
-      ({ kind }) => kind === owner.kind,
-    );
+
+    const resources = await discoverResources(this.client, owner.apiVersion).catch(ignoreNotFound);
+    const resource = resources?.find(({ kind }) => kind === owner.kind);
     const existing = resource && (await this.#get(resource, namespace, owner.name));
     return existing?.metadata.uid;
   }
@@ -241,6 +262,9 @@ class Importer {
 
 const MERGE_PATCH = "application/merge-patch+json";
 const WRITE_QUERY = "fieldValidation=Strict&fieldManager=mockube-import";
+
+const lacksDefaultAccount = (error: ApiResponseError): boolean =>
+  error.code === 403 && /serviceaccount "default" not found/.test(error.message);
 
 function ignoreNotFound(error: unknown): undefined {
   if (!(error instanceof ApiResponseError) || error.code !== 404) throw error;

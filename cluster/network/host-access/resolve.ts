@@ -2,15 +2,24 @@ import { isIP } from "node:net";
 import { DEFAULT_COREFILE } from "../../../dns/corefile/default.js";
 import { candidates, podResolverConfig } from "../../../dns/explain/search.js";
 import type { DnsResponder } from "../../../dns/index.js";
-import { readMessage } from "../../../dns/wire/read.js";
+import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
 import { CLASS_IN, RCODE, splitLabels, TYPE } from "../../../dns/wire/records.js";
 import { encode } from "../../../dns/wire/write.js";
 
 const RECURSION_DESIRED = 0x0100;
 const RCODE_MASK = 15;
+const MAX_NAME_LENGTH = 253;
+const MAX_LABEL_LENGTH = 63;
 const PEER = { address: "127.0.0.1", port: 0 };
 
 export const networkError = (code: string, message: string): Error => Object.assign(new Error(message), { code });
+
+function firstIPv4Address({ answers }: DnsReply): string | undefined {
+  for (const { data } of answers) {
+    if ("address" in data && data.type === TYPE.A) return data.address.bytes.join(".");
+  }
+  return undefined;
+}
 
 /**
  * Resolves a host name as a pod in `namespace` would. The queries are real messages, so that DNS faults apply. Rejects
@@ -19,17 +28,21 @@ export const networkError = (code: string, message: string): Error => Object.ass
 export async function resolveHost(dns: DnsResponder | undefined, host: string, namespace: string): Promise<string> {
   if (isIP(host)) return host;
   if (!dns) throw networkError("ENOTFOUND", `cannot resolve ${host}: this cluster has no DNS`);
+
   let hasFailed = false;
   for (const name of candidates(host, podResolverConfig(namespace, DEFAULT_COREFILE.domain))) {
     const labels = splitLabels(name);
-    if (name.length > 253 || labels.some(({ length }) => length === 0 || length > 63)) continue;
+    const hasInvalidLabel = labels.some(({ length }) => length === 0 || length > MAX_LABEL_LENGTH);
+    if (name.length > MAX_NAME_LENGTH || hasInvalidLabel) continue;
+
     const query = encode({ id: 0, flags: RECURSION_DESIRED, question: { labels, type: TYPE.A, class: CLASS_IN } });
     const response = await dns.exchange(query, "tcp", PEER);
     const reply = response && readMessage(response);
     hasFailed ||= !reply || (reply.header.flags & RCODE_MASK) === RCODE.SERVFAIL;
-    for (const { data } of reply?.answers ?? [])
-      if ("address" in data && data.type === TYPE.A) return data.address.bytes.join(".");
+    const address = reply && firstIPv4Address(reply);
+    if (address) return address;
   }
+
   if (hasFailed) throw networkError("EAI_AGAIN", `the cluster's DNS failed to resolve ${host}`);
   throw networkError("ENOTFOUND", `the cluster's DNS has no address for ${host} in namespace ${namespace}`);
 }

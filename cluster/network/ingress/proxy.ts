@@ -24,6 +24,7 @@ interface GatewayOptions {
 interface IngressRequest {
   readonly host: string;
   readonly path: string;
+  /** The query string with its leading `?`, or "". */
   readonly query: string;
 }
 
@@ -82,6 +83,8 @@ function upstreamHeaders(
   removeHopByHop(result);
   if (isUpgrade && protocol) result.set("Upgrade", protocol).set("Connection", ["upgrade"]);
   if (headers["transfer-encoding"]) result.set("Transfer-Encoding", ["chunked"]);
+
+  // Show an IPv4-mapped IPv6 address as plain IPv4.
   const clientAddress = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "") ?? "";
   const scheme = isSecure ? "https" : "http";
   const forwardedFor = result.get("X-Forwarded-For");
@@ -114,6 +117,55 @@ async function dialUpstream(
   return undefined;
 }
 
+/** Relays the backend's response to the client, without the headers that nginx hides. */
+function relayResponse(upstreamResponse: IncomingMessage, response: ServerResponse): void {
+  const responseHeaders = parseRawHeaders(upstreamResponse.rawHeaders);
+  removeHopByHop(responseHeaders);
+  for (const name of ["Server", "X-Powered-By"]) responseHeaders.delete(name);
+  for (const [name, values] of responseHeaders) response.setHeader(name, values);
+  response.writeHead(upstreamResponse.statusCode ?? 502);
+  response.flushHeaders();
+  upstreamResponse.on("error", () => response.destroy());
+  upstreamResponse.pipe(response);
+}
+
+/**
+ * Streams the client's request body to the backend, and the backend's response to the client. Aborts if the body
+ * exceeds the limit.
+ */
+async function relayExchange(
+  request: IncomingMessage,
+  response: ServerResponse,
+  upstream: ReturnType<typeof sendProxyRequest>,
+  upgrade: UpgradeConnection | undefined,
+  maxBodyBytes: number,
+): Promise<void> {
+  response.once("close", () => upstream.request.destroy());
+  request.on("error", () => upstream.request.destroy());
+
+  let receivedBytes = 0;
+  const enforceBodyLimit = (chunk: Buffer): void => {
+    receivedBytes += chunk.length;
+    if (receivedBytes <= maxBodyBytes) return;
+    request.off("data", enforceBodyLimit).unpipe();
+    upstream.request.destroy();
+    if (response.headersSent) response.destroy();
+  };
+  if (upgrade) upstream.request.end();
+  else request.on("data", enforceBodyLimit).pipe(upstream.request);
+
+  const upstreamResponse = await upstream.answer.catch(() => undefined);
+  if (receivedBytes > maxBodyBytes) return sendPayloadTooLarge(request, response);
+  if (!upstreamResponse) return sendErrorPage(response, 502);
+  // The result has a `response` field only if the backend has switched protocols (status 101).
+  if (!("response" in upstreamResponse)) return relayResponse(upstreamResponse, response);
+
+  if (!upgrade) return void upstreamResponse.connection.destroy();
+  const responseHeaders = parseRawHeaders(upstreamResponse.response.rawHeaders);
+  return completeUpgrade(response, upgrade, upstreamResponse.connection, upstreamResponse.head, responseHeaders);
+}
+
+/** Creates the HTTP handler that routes requests to the backends of Ingresses. */
 export function createGateway({ getRoutingTable, endpoints, connect, securePort }: GatewayOptions) {
   let roundRobinIndex = 0;
   const proxyRequest = async (
@@ -128,40 +180,13 @@ export function createGateway({ getRoutingTable, endpoints, connect, securePort 
     if (addresses.length === 0) return sendErrorPage(response, 503);
     const connection = await dialUpstream(addresses, roundRobinIndex++, connect);
     if (!connection) return sendErrorPage(response, 502);
+
     const target = route.target === undefined ? (request.url ?? "/") : escapePath(route.target || "/") + query;
     const headers = upstreamHeaders(request, isSecure, request.socket.localPort ?? 0, upgrade !== undefined);
     const upstream = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
-    response.once("close", () => upstream.request.destroy());
-    request.on("error", () => upstream.request.destroy());
-    let receivedBytes = 0;
-    const enforceBodyLimit = (chunk: Buffer): void => {
-      receivedBytes += chunk.length;
-      if (receivedBytes <= route.maxBodyBytes) return;
-      request.off("data", enforceBodyLimit).unpipe();
-      upstream.request.destroy();
-      if (response.headersSent) response.destroy();
-    };
-    if (upgrade) upstream.request.end();
-    else request.on("data", enforceBodyLimit).pipe(upstream.request);
-    const upstreamResponse = await upstream.answer.catch(() => undefined);
-    if (receivedBytes > route.maxBodyBytes) return sendPayloadTooLarge(request, response);
-    if (!upstreamResponse) return sendErrorPage(response, 502);
-    const responseHeaders = parseRawHeaders(
-      "response" in upstreamResponse ? upstreamResponse.response.rawHeaders : upstreamResponse.rawHeaders,
-    );
-    // The result has a `response` field only if the backend has switched protocols (status 101).
-    if ("response" in upstreamResponse) {
-      if (!upgrade) return void upstreamResponse.connection.destroy();
-      return completeUpgrade(response, upgrade, upstreamResponse.connection, upstreamResponse.head, responseHeaders);
-    }
-    removeHopByHop(responseHeaders);
-    for (const name of ["Server", "X-Powered-By"]) responseHeaders.delete(name);
-    for (const [name, values] of responseHeaders) response.setHeader(name, values);
-    response.writeHead(upstreamResponse.statusCode ?? 502);
-    response.flushHeaders();
-    upstreamResponse.on("error", () => response.destroy());
-    upstreamResponse.pipe(response);
+    return relayExchange(request, response, upstream, upgrade, route.maxBodyBytes);
   };
+
   return async (request: IncomingMessage, response: ServerResponse, isSecure: boolean): Promise<void> => {
     const requestTarget = parseRequestTarget(request);
     if (!requestTarget) return sendErrorPage(response, 400);
@@ -169,6 +194,7 @@ export function createGateway({ getRoutingTable, endpoints, connect, securePort 
     const route = matchRoute(site, requestTarget.path);
     if (Number(request.headers["content-length"] ?? 0) > (route?.maxBodyBytes ?? DEFAULT_MAX_BODY_BYTES))
       return sendPayloadTooLarge(request, response);
+
     const port = securePort();
     if (site?.redirectsToHttps && !isSecure && port !== undefined)
       return sendErrorPage(response, 308, {
@@ -178,6 +204,7 @@ export function createGateway({ getRoutingTable, endpoints, connect, securePort 
   };
 }
 
+/** Sends the backend's 101 response to the client, and then joins the two connections. */
 function completeUpgrade(
   response: ServerResponse,
   { socket, head }: UpgradeConnection,

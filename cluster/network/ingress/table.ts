@@ -4,7 +4,12 @@
  */
 
 import type { ApiObject } from "../../../api/kinds/object.js";
-import type { Ingress, IngressBackend, IngressServiceBackend } from "../../../api/kinds/schema/api/networking.v1.js";
+import type {
+  HTTPIngressPath,
+  Ingress,
+  IngressBackend,
+  IngressServiceBackend,
+} from "../../../api/kinds/schema/api/networking.v1.js";
 
 export interface ServiceBackend extends IngressServiceBackend {
   readonly namespace: string;
@@ -62,7 +67,8 @@ const UNITS: Readonly<Record<string, number>> = { "": 1, k: 2 ** 10, m: 2 ** 20,
 function parseBodySize(size: string | undefined): number {
   const [, digits, unit = ""] = /^(\d+)([kmg]?)$/i.exec(size?.trim() ?? "") ?? [];
   if (digits === undefined) return DEFAULT_MAX_BODY_BYTES;
-  return Number(digits) * (UNITS[unit.toLowerCase()] ?? 1) || Number.POSITIVE_INFINITY;
+  const bytes = Number(digits) * (UNITS[unit.toLowerCase()] ?? 1);
+  return bytes === 0 ? Number.POSITIVE_INFINITY : bytes;
 }
 
 interface DeclaredPath extends Omit<IngressPath, "matches"> {
@@ -70,27 +76,41 @@ interface DeclaredPath extends Omit<IngressPath, "matches"> {
   readonly isPattern: boolean;
 }
 
-/** Sorts paths in nginx's match order: exact paths come first, then the longest ones. */
+/** Converts a host's paths to locations, in the order in which nginx matches them. */
 function sortLocations(paths: readonly DeclaredPath[]): IngressPath[] {
-  if (!paths.some(({ isPattern }) => isPattern)) {
-    const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;
-    return paths
-      .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCH_BY_PATH_TYPE[type] }))
-      .sort((a, b) => rank(b) - rank(a));
-  }
   // If any path of the host is a regular expression, all its paths are matched as regular expressions. Source:
   // template.go enforceRegexModifier, location.go updateServerLocations.
+  return paths.some(({ isPattern }) => isPattern) ? toPatternLocations(paths) : toLiteralLocations(paths);
+}
+
+const EXACT_MATCH_RANK = 1e6;
+
+/** Puts exact paths first, and longer paths before shorter ones. */
+function toLiteralLocations(paths: readonly DeclaredPath[]): IngressPath[] {
+  const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? EXACT_MATCH_RANK : 0) + path.length;
+  return paths
+    .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCH_BY_PATH_TYPE[type] }))
+    .sort((a, b) => rank(b) - rank(a));
+}
+
+/** Sorts longer paths first, and paths of equal length in reverse alphabetical order. */
+function compareLongestFirst({ path: a }: DeclaredPath, { path: b }: DeclaredPath): number {
+  if (a.length !== b.length) return b.length - a.length;
+  if (a === b) return 0;
+  return a < b ? 1 : -1;
+}
+
+/** Makes every path a pattern. A Prefix path that is also declared as Exact gets a trailing slash. */
+function toPatternLocations(paths: readonly DeclaredPath[]): IngressPath[] {
   const hasExactSibling = ({ path, type, isPattern }: DeclaredPath): boolean =>
     type === "Prefix" &&
     !isPattern &&
     !path.endsWith("/") &&
     paths.some((entry) => entry.type === "Exact" && entry.path === path);
-  return paths
-    .toSorted((a, b) => b.path.length - a.path.length || (a.path < b.path ? 1 : a.path > b.path ? -1 : 0))
-    .map((entry) => {
-      const { type: _, isPattern: __, ...rest } = entry;
-      return { ...rest, path: hasExactSibling(entry) ? `${entry.path}/` : entry.path, matches: "pattern" };
-    });
+  return paths.toSorted(compareLongestFirst).map((entry) => {
+    const { type: _, isPattern: __, ...rest } = entry;
+    return { ...rest, path: hasExactSibling(entry) ? `${entry.path}/` : entry.path, matches: "pattern" };
+  });
 }
 
 interface IngressHostBuilder {
@@ -98,6 +118,38 @@ interface IngressHostBuilder {
   fallback?: IngressHost["fallback"];
   secret?: string;
   redirectsToHttps: boolean;
+}
+
+const nginxAnnotation = (ingress: Ingress, name: string): string | undefined =>
+  ingress.metadata.annotations?.[ANNOTATION_PREFIX + name];
+const maxBodyBytesOf = (ingress: Ingress): number => parseBodySize(nginxAnnotation(ingress, "proxy-body-size"));
+
+/** Applies the Ingress's first TLS entry that covers the host. An entry without hosts covers all of them. */
+function applyTls(site: IngressHostBuilder, ingress: Ingress, host: string): void {
+  const tlsEntry = ingress.spec?.tls?.find(
+    ({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)),
+  );
+  if (!tlsEntry) return;
+  if (tlsEntry.secretName) site.secret ??= `${ingress.metadata.namespace}/${tlsEntry.secretName}`;
+  site.redirectsToHttps ||= nginxAnnotation(ingress, "ssl-redirect") !== "false";
+}
+
+/** Adds a path, unless the host already has the same path with the same type. */
+function addPath(site: IngressHostBuilder, ingress: Ingress, { path = "/", pathType, backend }: HTTPIngressPath): void {
+  const type = pathType as keyof typeof MATCH_BY_PATH_TYPE;
+  if (site.paths.some((entry) => entry.path === path && entry.type === type)) return;
+
+  const target = nginxAnnotation(ingress, "rewrite-target");
+  const isRewritten = Boolean(target) && target !== path;
+  const isPattern = isRewritten || nginxAnnotation(ingress, "use-regex") === "true";
+  site.paths.push({
+    path,
+    type,
+    isPattern,
+    backend: toServiceBackend(ingress, backend),
+    ...(isRewritten && { target }),
+    maxBodyBytes: maxBodyBytesOf(ingress),
+  });
 }
 
 /** Groups the Ingress rules by host. If several Ingresses have the same path, the oldest wins. */
@@ -108,36 +160,17 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
     sites.set(host, site);
     return site;
   };
+
   for (const ingress of ingresses.toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1))) {
-    const { rules = [], tls = [], defaultBackend } = ingress.spec ?? {};
-    const annotation = (name: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION_PREFIX + name];
-    const target = annotation("rewrite-target");
-    const maxBodyBytes = parseBodySize(annotation("proxy-body-size"));
+    const { rules = [], defaultBackend } = ingress.spec ?? {};
     const defaultService = defaultBackend && toServiceBackend(ingress, defaultBackend);
-    const fallback = defaultService && { backend: defaultService, maxBodyBytes };
+    const fallback = defaultService && { backend: defaultService, maxBodyBytes: maxBodyBytesOf(ingress) };
     if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).fallback ??= fallback;
     for (const { host = ANY_HOST, http } of rules) {
       const site = getOrAddHost(host);
       if (fallback) site.fallback ??= fallback;
-      const tlsEntry = tls.find(
-        ({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)),
-      );
-      if (tlsEntry?.secretName) site.secret ??= `${ingress.metadata.namespace}/${tlsEntry.secretName}`;
-      if (tlsEntry) site.redirectsToHttps ||= annotation("ssl-redirect") !== "false";
-      for (const { path = "/", pathType, backend } of http?.paths ?? []) {
-        const type = pathType as keyof typeof MATCH_BY_PATH_TYPE;
-        if (site.paths.some((entry) => entry.path === path && entry.type === type)) continue;
-        const isRewritten = Boolean(target) && target !== path;
-        const isPattern = isRewritten || annotation("use-regex") === "true";
-        site.paths.push({
-          path,
-          type,
-          isPattern,
-          backend: toServiceBackend(ingress, backend),
-          ...(isRewritten && { target }),
-          maxBodyBytes,
-        });
-      }
+      applyTls(site, ingress, host);
+      for (const path of http?.paths ?? []) addPath(site, ingress, path);
     }
   }
   return new Map([...sites].map(([host, { paths, ...site }]) => [host, { ...site, locations: sortLocations(paths) }]));

@@ -27,7 +27,7 @@ import {
 import { findBestMatch, isVolumeBoundToClaim, volumeMismatch, volumeModeMismatch } from "../match.js";
 
 /** An Event about the claim or volume. */
-interface BinderEvent {
+export interface BinderEvent {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
@@ -79,28 +79,41 @@ const waitingEvent = (pods: readonly string[]): BinderEvent => {
 };
 
 function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
-  const requestedVolumeName = claim.spec.volumeName;
-  if (!requestedVolumeName) {
-    const waitsForConsumer = delaysBinding(claim, input.storageClass);
-    const found = findBestMatch(claim, input.candidates(), waitsForConsumer);
-    if (found) return { do: "bind", volume: found };
-    if (!claimHasClass(claim)) {
-      const defaultStorageClass = defaultClass(input.classes());
-      if (defaultStorageClass) return { do: "assign-class", storageClass: defaultStorageClass.metadata.name ?? "" };
-    }
-    if (waitsForConsumer && !hasAnnotation(claim, SELECTED_NODE))
-      return { do: "pending", note: waitingEvent(input.waitingPods()) };
-    const className = claimClass(claim);
-    if (className !== "") return { do: "provision", storageClass: input.storageClass(className), className };
-    return {
-      do: "pending",
-      note: {
-        type: "Normal",
-        reason: "FailedBinding",
-        message: "no persistent volumes available for this claim and no storage class is set",
-      },
-    };
+  const { volumeName } = claim.spec;
+  return volumeName ? planForRequestedVolume(claim, volumeName, input) : planForAnyVolume(claim, input);
+}
+
+/** Plans for an unbound claim without `spec.volumeName`. An existing volume is preferred to provisioning a new one. */
+function planForAnyVolume(claim: PersistentVolumeClaim, input: ClaimPlanInput): ClaimAction {
+  const waitsForConsumer = delaysBinding(claim, input.storageClass);
+  const found = findBestMatch(claim, input.candidates(), waitsForConsumer);
+  if (found) return { do: "bind", volume: found };
+
+  if (!claimHasClass(claim)) {
+    const defaultStorageClass = defaultClass(input.classes());
+    if (defaultStorageClass) return { do: "assign-class", storageClass: defaultStorageClass.metadata.name ?? "" };
   }
+  if (waitsForConsumer && !hasAnnotation(claim, SELECTED_NODE))
+    return { do: "pending", note: waitingEvent(input.waitingPods()) };
+
+  const className = claimClass(claim);
+  if (className !== "") return { do: "provision", storageClass: input.storageClass(className), className };
+  return {
+    do: "pending",
+    note: {
+      type: "Normal",
+      reason: "FailedBinding",
+      message: "no persistent volumes available for this claim and no storage class is set",
+    },
+  };
+}
+
+/** Plans for an unbound claim that names a volume in `spec.volumeName`. */
+function planForRequestedVolume(
+  claim: PersistentVolumeClaim,
+  requestedVolumeName: string,
+  input: ClaimPlanInput,
+): ClaimAction {
   const volume = input.volume(requestedVolumeName);
   if (!volume) return { do: "pending" };
   if (!volume.spec.claimRef) {
@@ -116,6 +129,7 @@ function planUnbound(claim: PersistentVolumeClaim, input: ClaimPlanInput): Claim
     };
   }
   if (isVolumeBoundToClaim(volume, claim)) return { do: "bind", volume };
+
   const note: BinderEvent = {
     type: "Warning",
     reason: "FailedBinding",
@@ -234,6 +248,7 @@ export function migrationAnnotations(
       ? (annotations[STORAGE_PROVISIONER] ?? annotations[BETA_STORAGE_PROVISIONER])
       : annotations[PROVISIONED_BY];
   if (provisioner === undefined) return undefined;
+
   const driver = migratedDriver(provisioner);
   if (driver !== undefined)
     return annotations[MIGRATED_TO] === driver ? undefined : { ...annotations, [MIGRATED_TO]: driver };
@@ -255,6 +270,7 @@ export function deletionFinalizers(volume: PersistentVolume): string[] | undefin
   if (migratedDriver(provisioner) !== undefined)
     return hasInTreeFinalizer ? without(IN_TREE_FINALIZER, current) : undefined;
   if (!provisioner.startsWith("kubernetes.io/")) return undefined;
+
   const policy = volume.spec.persistentVolumeReclaimPolicy;
   let next = current;
   if (policy === "Delete" && !hasInTreeFinalizer) next = [...next, IN_TREE_FINALIZER];

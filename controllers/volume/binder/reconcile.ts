@@ -34,6 +34,7 @@ import type { Directories } from "../provisioner/directory.js";
 import { deleteHostPath, HOST_PATH, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
+  type BinderEvent,
   type ClaimPlanInput,
   deletionFinalizers,
   isVolumeReleased,
@@ -52,9 +53,42 @@ interface BinderInformers {
 /** Indexes volumes by the key of their claim, or by "" if they have no claimRef. */
 export const VOLUMES_BY_CLAIM = "volume.claimRef";
 
+/**
+ * Returns the volume with corrected migration annotations and deletion finalizers, or undefined if both are correct.
+ */
+function withCorrectedMetadata(volume: PersistentVolume): PersistentVolume | undefined {
+  const annotations = migrationAnnotations(volume, "volume");
+  const finalizers = deletionFinalizers(volume);
+  if (!annotations && !finalizers) return undefined;
+  return {
+    ...volume,
+    metadata: { ...volume.metadata, ...(annotations && { annotations }), ...(finalizers && { finalizers }) },
+  };
+}
+
+/** Whether the volume belongs to an external provisioner or a CSI driver, which delete their own volumes. */
+function hasExternalDeleter(volume: PersistentVolume): boolean {
+  const provisioner = annotation(volume, PROVISIONED_BY);
+  if (!provisioner) return Boolean(volume.spec.csi);
+  return provisioner !== HOST_PATH && !provisioner.startsWith("kubernetes.io/");
+}
+
+/** Returns an error message if no in-tree plugin can delete the volume. */
+function missingDeleterError(volume: PersistentVolume): string | undefined {
+  const provisioner = annotation(volume, PROVISIONED_BY);
+  if (provisioner === HOST_PATH) return undefined;
+  if (provisioner) return `no volume plugin matched name: ${provisioner}`;
+
+  const plugin = inTreePlugin(volume);
+  if (plugin?.deletes) return undefined;
+  const cause = plugin ? "no deletable volume plugin matched" : "no volume plugin matched";
+  return `error getting deleter volume plugin for volume "${volume.metadata.name ?? ""}": ${cause}`;
+}
+
 export class Binder {
   private readonly writer: VolumeWriter;
   private readonly events: EventRecorder;
+  /** The explanations that `mockube why` shows. Recording a key without statements clears its explanations. */
   private readonly claimNotes: DecisionNotes;
   private readonly volumeNotes: DecisionNotes;
   private readonly client: Client;
@@ -75,7 +109,7 @@ export class Binder {
     this.volumeNotes = ctx.journal.notes("persistentvolume-controller", "PersistentVolume");
   }
 
-  /** Drops the `mockube why` explanations for a deleted claim. */
+  /** Drops the `mockube why` explanations for a claim. */
   forgetClaim(key: string): void {
     this.claimNotes.record(key);
   }
@@ -93,16 +127,19 @@ export class Binder {
         const annotations = migrationAnnotations(latest, "claim");
         return annotations && { ...latest, metadata: { ...latest.metadata, annotations } };
       });
+
     const input = this.buildPlanInput(claim);
     const action = planClaim(claim, input);
-    const statement =
-      action.do === "bind"
-        ? undefined
-        : explainClaim(claim, action, action.do === "pending" ? input.waitingPods() : [], input.classes());
+    if (action.do === "bind") {
+      this.forgetClaim(key);
+      return this.bind(action.volume, claim);
+    }
+
+    const waitingPods = action.do === "pending" ? input.waitingPods() : [];
+    const statement = explainClaim(claim, action, waitingPods, input.classes());
     this.claimNotes.record(key, statement && [statement]);
+
     switch (action.do) {
-      case "bind":
-        return this.bind(action.volume, claim);
       case "pending":
         if (action.note) this.recordClaimEvent(claim, action.note);
         await this.writer.setClaimPhase(claim, "Pending", undefined);
@@ -136,20 +173,13 @@ export class Binder {
     let volume = this.informers.volumes.get("", name);
     if (!volume) return this.forgetVolume(name);
     if (migrationAnnotations(volume, "volume") || deletionFinalizers(volume))
-      volume = await this.writer.volume(volume, (latest) => {
-        const annotations = migrationAnnotations(latest, "volume");
-        const finalizers = deletionFinalizers(latest);
-        return annotations || finalizers
-          ? {
-              ...latest,
-              metadata: { ...latest.metadata, ...(annotations && { annotations }), ...(finalizers && { finalizers }) },
-            }
-          : undefined;
-      });
+      volume = await this.writer.volume(volume, withCorrectedMetadata);
+
     const claim = this.claimOf(volume);
     const action = planVolume(volume, claim);
     const statement = action.do === "reclaim" ? undefined : explainVolume(volume, action);
     this.volumeNotes.record(name, statement && [statement]);
+
     switch (action.do) {
       case "phase":
         await this.writer.setVolumePhase(volume, action.phase);
@@ -208,16 +238,10 @@ export class Binder {
     return ref?.namespace && ref.name ? this.informers.claims.get(ref.namespace, ref.name) : undefined;
   }
 
-  private recordClaimEvent(
-    claim: PersistentVolumeClaim,
-    event: { type: "Normal" | "Warning"; reason: string; message: string },
-  ): void {
+  private recordClaimEvent(claim: PersistentVolumeClaim, event: BinderEvent): void {
     this.events.event(asClaim(claim), event.type, event.reason, event.message);
   }
-  private recordVolumeEvent(
-    volume: PersistentVolume,
-    event: { type: "Normal" | "Warning"; reason: string; message: string },
-  ): void {
+  private recordVolumeEvent(volume: PersistentVolume, event: BinderEvent): void {
     this.events.event(asVolume(volume), event.type, event.reason, event.message);
   }
   private recordProvisioningFailure(claim: PersistentVolumeClaim, message: string): void {
@@ -243,6 +267,7 @@ export class Binder {
       this.claimNotes.record(keyOf(claim), [explainClaimFailure(claim, text)]);
       return this.recordProvisioningFailure(claim, text);
     }
+
     const name = driver ?? provisioner;
     this.claimNotes.record(keyOf(claim), [explainProvisionerWait(claim, name)]);
     const annotated = await this.setProvisioner(claim, name);
@@ -281,6 +306,7 @@ export class Binder {
     const name = `pvc-${claim.metadata.uid}`;
     // An earlier sync may already have created the volume.
     if (this.informers.volumes.get("", name)) return;
+
     if (storageClass.mountOptions?.length) {
       const options = storageClass.mountOptions.join(" ");
       this.recordProvisioningFailure(
@@ -308,6 +334,7 @@ export class Binder {
       );
       throw new Error(text);
     }
+
     const path = await this.directories.create(name);
     try {
       await this.client.resource<PersistentVolume>(VOLUMES).create("", hostPathVolume(claim, storageClass, name, path));
@@ -352,28 +379,13 @@ export class Binder {
     if (changed) this.recordVolumeEvent(updated, { type: "Warning", reason, message: text });
   }
 
-  /**
-   * Applies the Delete reclaim policy. Skips volumes of external provisioners and CSI drivers, which delete their own
-   * volumes.
-   */
+  /** Applies the Delete reclaim policy: deletes the volume's files, and then the PersistentVolume. */
   private async deleteVolume(volume: PersistentVolume): Promise<void> {
     const name = volume.metadata.name ?? "";
-    const provisioner = annotation(volume, PROVISIONED_BY);
-    if (provisioner && provisioner !== HOST_PATH && !provisioner.startsWith("kubernetes.io/")) return;
-    if (!provisioner && volume.spec.csi) return;
-    const provisionerPlugin = provisioner === HOST_PATH ? { deletes: true } : undefined;
-    const plugin = provisioner ? provisionerPlugin : inTreePlugin(volume);
-    if (!plugin?.deletes) {
-      let message: string;
-      if (provisioner) message = `no volume plugin matched name: ${provisioner}`;
-      else if (plugin) message = "no deletable volume plugin matched";
-      else message = "no volume plugin matched";
-      return this.markFailed(
-        volume,
-        "VolumeFailedDelete",
-        provisioner ? message : `error getting deleter volume plugin for volume "${name}": ${message}`,
-      );
-    }
+    if (hasExternalDeleter(volume)) return;
+    const deleterError = missingDeleterError(volume);
+    if (deleterError) return this.markFailed(volume, "VolumeFailedDelete", deleterError);
+
     // Recheck with the latest objects, because the volume may have been bound again.
     const latest = this.informers.volumes.get("", name);
     if (!latest || !isVolumeReleased(latest, this.claimOf(latest))) return;
@@ -383,6 +395,7 @@ export class Binder {
       await this.markFailed(latest, "VolumeFailedDelete", errorMessage(error));
       throw error;
     }
+
     try {
       if (hasFinalizer(latest, IN_TREE_FINALIZER))
         await this.writer.volume(latest, (current) => withoutFinalizer(current, IN_TREE_FINALIZER));
@@ -397,6 +410,7 @@ export class Binder {
     const latest = this.informers.volumes.get("", volume.metadata.name ?? "");
     const ref = latest?.spec.claimRef;
     if (!latest || !ref || !isVolumeReleased(latest, this.claimOf(latest))) return;
+
     const users = this.informers.pods
       .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
       .filter((pod) => !isPodTerminal(pod));
@@ -409,6 +423,7 @@ export class Binder {
         message: `Volume is used by pods: ${names}`,
       });
     }
+
     if (!inTreePlugin(latest)?.recycles)
       return this.markFailed(latest, "VolumeFailedRecycle", "No recycler plugin found for the volume!");
     const { nfs, hostPath } = latest.spec;
@@ -418,6 +433,7 @@ export class Binder {
         "VolumeFailedRecycle",
         "mockube does not recycle an NFS export inside another one",
       );
+
     if (nfs || (hostPath && this.directories.contains(hostPath.path))) await this.directories.scrub(latest);
     this.recordVolumeEvent(latest, { type: "Normal", reason: "VolumeRecycled", message: "Volume recycled" });
     await this.writer.unbindVolume(latest);

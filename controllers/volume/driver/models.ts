@@ -58,6 +58,7 @@ const GiB = 2 ** 30;
 const TiB = 2 ** 40;
 const requestedSize = (claim: PersistentVolumeClaim): string => claim.spec.resources?.requests?.storage ?? "0";
 const roundUpToGiB = (size: string): string => quantityOf(Math.max(1, Math.ceil(amount(size) / GiB)) * GiB);
+/** Returns the first of these labels that the node has. */
 const findLabel = (node: Node | undefined, ...keys: string[]): { key: string; value: string } | undefined => {
   for (const key of keys) {
     const value = node?.metadata.labels?.[key];
@@ -97,6 +98,7 @@ interface CsiOptions {
    * handle's format.
    */
   readonly handle?: (request: ProvisionRequest) => string;
+  /** Builds the `csi.volumeAttributes` of a new volume. */
   readonly attributes?: (request: ProvisionRequest) => Record<string, string>;
   /** The default filesystem type, or "" for a network filesystem without a device. */
   readonly fsType?: string;
@@ -132,14 +134,19 @@ interface CsiOptions {
   };
 }
 
+const isNetworkFileSystem = (options: CsiOptions): boolean => options.fsType === "";
+const roundSize = (options: CsiOptions, size: string): string => (options.rounds === false ? size : roundUpToGiB(size));
+
+/** Returns the driver's in-tree plugin if the class names that plugin as its provisioner. */
+const inTreePluginOf = (options: CsiOptions, storageClass: StorageClass): CsiOptions["inTree"] =>
+  storageClass.provisioner === options.inTree?.plugin ? options.inTree : undefined;
+
 /**
  * Builds the model of a CSI driver, including the behaviour of its csi-provisioner sidecar. Source:
  * kubernetes-csi/external-provisioner pkg/controller, csi-translation-lib.
  */
 function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
   const { mutable } = options;
-  const isNetworkFileSystem = options.fsType === "";
-  const roundSize = (size: string): string => (options.rounds === false ? size : roundUpToGiB(size));
   const pod = options.pod ?? `${name.split(".")[0]}-csi-controller-0`;
   return {
     name,
@@ -147,7 +154,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
     isCsi: true,
     expand({ volume, size, parameters = {} }) {
       options.checkExpandSize?.(translateToCsi(volume)?.handle ?? "", Math.ceil(amount(size)), parameters);
-      const capacity = roundSize(size);
+      const capacity = roundSize(options, size);
       // Normalize the capacity, because drivers report it in bytes. A raw block volume needs no expansion on the node.
       return {
         capacity: quantityOf(Math.ceil(amount(capacity))),
@@ -155,7 +162,7 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
       };
     },
     // Block devices must be attached to a node, but network file systems need not be.
-    attaches: !isNetworkFileSystem,
+    attaches: !isNetworkFileSystem(options),
     ...(mutable && {
       modify(volume, parameters) {
         checkMutableParameters(mutable, parameters);
@@ -167,57 +174,73 @@ function csiDriver(name: string, options: CsiOptions = {}): DriverModel {
       snapshotHandle: options.snapshotHandle ?? ((snapshot) => uidOf(`${name}/${snapshot}`)),
     }),
     provision(request) {
-      const { claim, storageClass, node, parameters = {}, mutableParameters } = request;
-      const inTree = storageClass.provisioner === options.inTree?.plugin ? options.inTree : undefined;
-      // Skip the zone parameters of an in-tree class, which csi-translation-lib converts to topology.
-      options.checkClass?.(
-        Object.fromEntries(Object.entries(parameters).filter(([key]) => !(inTree && /^zones?$/i.test(key)))),
-      );
-      if (mutableParameters) checkMutableParameters(mutable ?? {}, mutableParameters);
-      const accessError = options.access && validateAccessModes(options.access, request);
-      if (accessError !== undefined) throw new DriverError("InvalidArgument", accessError);
-      options.checkCreateSize?.(request.name, Math.ceil(amount(requestedSize(claim))), {
-        ...parameters,
-        ...mutableParameters,
-      });
-      const handle = options.handle?.(request) ?? provisionedHandle(name, request.name);
-      const isRawBlock = claim.spec.volumeMode === "Block";
-      const fsType = isRawBlock || isNetworkFileSystem ? undefined : (request.fsType ?? options.fsType ?? "ext4");
-      const format = options.isDirectory ? undefined : fsType;
-      const capacity = roundSize(requestedSize(claim));
-      const topologyLabel = options.topology ? findLabel(node, ...options.topology, ZONE) : undefined;
-      if (inTree) {
-        // Like csi-translation-lib, put the standard zone and region keys in both the labels and the node affinity.
-        const zone = findLabel(node, ZONE);
-        const region = findLabel(node, REGION);
-        return {
-          source: inTree.source(handle, fsType, request),
-          format,
-          capacity,
-          ...(zone && {
-            labels: { ...(region && { [REGION]: region.value }), [ZONE]: zone.value },
-            topology: [labelRequirement(ZONE, zone.value), ...(region ? [labelRequirement(REGION, region.value)] : [])],
-          }),
-        };
-      }
-      const identity = provisionerIdentity(name);
-      return {
-        source: {
-          csi: {
-            driver: name,
-            ...(fsType && { fsType }),
-            volumeAttributes: {
-              ...options.attributes?.(request),
-              "storage.kubernetes.io/csiProvisionerIdentity": identity,
-            },
-            volumeHandle: handle,
-          },
-        },
-        format,
-        capacity,
-        ...(topologyLabel && { topology: [labelRequirement(topologyLabel.key, topologyLabel.value)] }),
-      };
+      checkProvisionRequest(options, request);
+      return describeCsiVolume(name, options, request);
     },
+  };
+}
+
+/** Throws if the driver rejects the request's parameters, access modes or size. */
+function checkProvisionRequest(options: CsiOptions, request: ProvisionRequest): void {
+  const { claim, storageClass, parameters = {}, mutableParameters } = request;
+  // Skip the zone parameters of an in-tree class, which csi-translation-lib converts to topology.
+  options.checkClass?.(inTreePluginOf(options, storageClass) ? withoutZoneParameters(parameters) : parameters);
+  if (mutableParameters) checkMutableParameters(options.mutable ?? {}, mutableParameters);
+
+  const accessError = options.access && validateAccessModes(options.access, request);
+  if (accessError !== undefined) throw new DriverError("InvalidArgument", accessError);
+
+  options.checkCreateSize?.(request.name, Math.ceil(amount(requestedSize(claim))), {
+    ...parameters,
+    ...mutableParameters,
+  });
+}
+
+const withoutZoneParameters = (parameters: Parameters): Parameters =>
+  Object.fromEntries(Object.entries(parameters).filter(([key]) => !/^zones?$/i.test(key)));
+
+/** Describes the volume that a CSI driver creates for a valid request. */
+function describeCsiVolume(driverName: string, options: CsiOptions, request: ProvisionRequest): Provisioned {
+  const { claim, storageClass, node } = request;
+  const handle = options.handle?.(request) ?? provisionedHandle(driverName, request.name);
+  const isRawBlock = claim.spec.volumeMode === "Block";
+  const fsType = isRawBlock || isNetworkFileSystem(options) ? undefined : (request.fsType ?? options.fsType ?? "ext4");
+  const format = options.isDirectory ? undefined : fsType;
+  const capacity = roundSize(options, requestedSize(claim));
+
+  const inTree = inTreePluginOf(options, storageClass);
+  if (inTree) return { source: inTree.source(handle, fsType, request), format, capacity, ...inTreeTopology(node) };
+
+  const topologyLabel = options.topology ? findLabel(node, ...options.topology, ZONE) : undefined;
+  const identity = provisionerIdentity(driverName);
+  return {
+    source: {
+      csi: {
+        driver: driverName,
+        ...(fsType && { fsType }),
+        volumeAttributes: {
+          ...options.attributes?.(request),
+          "storage.kubernetes.io/csiProvisionerIdentity": identity,
+        },
+        volumeHandle: handle,
+      },
+    },
+    format,
+    capacity,
+    ...(topologyLabel && { topology: [labelRequirement(topologyLabel.key, topologyLabel.value)] }),
+  };
+}
+
+/**
+ * Puts the node's zone and region in both the labels and the node affinity of a volume, as csi-translation-lib does.
+ */
+function inTreeTopology(node: Node | undefined): Pick<Provisioned, "labels" | "topology"> {
+  const zone = findLabel(node, ZONE);
+  const region = findLabel(node, REGION);
+  if (!zone) return {};
+  return {
+    labels: { ...(region && { [REGION]: region.value }), [ZONE]: zone.value },
+    topology: [labelRequirement(ZONE, zone.value), ...(region ? [labelRequirement(REGION, region.value)] : [])],
   };
 }
 
@@ -264,12 +287,14 @@ const LOCAL_PATH: DriverModel = {
     if (claim.spec.accessModes?.some((mode) => mode !== "ReadWriteOnce" && mode !== "ReadWriteOncePod"))
       throw new Error("NodePath only supports ReadWriteOnce and ReadWriteOncePod (1.22+) access modes");
     if (!annotation(claim, SELECTED_NODE)) throw new Error("configuration error, no node was specified");
+
     const hostname = findLabel(node, HOSTNAME);
     const nodeName = node?.metadata.name ?? "";
-    const path = `${storageClass.parameters?.nodePath ?? localPathRoot ?? "/opt/local-path-provisioner"}/${name}_${claim.metadata.namespace}_${claim.metadata.name}`;
-    const local = localVolumeType(claim, storageClass) === "local";
+    const root = storageClass.parameters?.nodePath ?? localPathRoot ?? "/opt/local-path-provisioner";
+    const path = `${root}/${name}_${claim.metadata.namespace}_${claim.metadata.name}`;
+    const isLocalVolume = localVolumeType(claim, storageClass) === "local";
     return {
-      source: local ? { local: { path } } : { hostPath: { path, type: "DirectoryOrCreate" } },
+      source: isLocalVolume ? { local: { path } } : { hostPath: { path, type: "DirectoryOrCreate" } },
       capacity: requestedSize(claim),
       annotations: { "local.path.provisioner/selected-node": nodeName },
       ...(hostname && { topology: [labelRequirement(HOSTNAME, hostname.value)] }),

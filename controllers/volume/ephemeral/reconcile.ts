@@ -3,6 +3,7 @@
  * pkg/controller/volume/ephemeral/controller.go.
  */
 
+import type { PersistentVolumeClaimTemplate } from "../../../api/kinds/schema/api/core.v1.js";
 import { withGvk } from "../../../client/api.js";
 import type { Informer, ResourceClient } from "../../../client/client.js";
 import type { ControllerContext, EventRecorder } from "../../../client/component/types.js";
@@ -34,37 +35,12 @@ export class EphemeralVolumes {
       const claimName = claimNameOf(pod, volume) ?? "";
       try {
         const claim = this.claims.get(namespace, claimName);
-        if (claim) {
-          if (!claimIsForPod(pod, claim))
-            throw new Error(
-              `PVC ${namespace}/${claimName} was not created for pod ${namespace}/${name} (pod is not owner)`,
-            );
-          continue;
-        }
-        try {
-          await this.client.create(namespace, {
-            apiVersion: "v1",
-            kind: "PersistentVolumeClaim",
-            metadata: {
-              name: claimName,
-              namespace,
-              ...(template.metadata?.labels && { labels: template.metadata.labels }),
-              ...(template.metadata?.annotations && { annotations: template.metadata.annotations }),
-              ownerReferences: [
-                {
-                  apiVersion: "v1",
-                  kind: "Pod",
-                  name,
-                  uid: pod.metadata.uid ?? "",
-                  controller: true,
-                  blockOwnerDeletion: true,
-                },
-              ],
-            },
-            spec: template.spec,
-          });
-        } catch (error) {
-          throw new Error(`create PVC ${claimName}: ${errorMessage(error)}`, { cause: error });
+        if (!claim) {
+          await this.createClaim(pod, claimName, template);
+        } else if (!claimIsForPod(pod, claim)) {
+          throw new Error(
+            `PVC ${namespace}/${claimName} was not created for pod ${namespace}/${name} (pod is not owner)`,
+          );
         }
       } catch (error) {
         this.events.event(
@@ -75,6 +51,35 @@ export class EphemeralVolumes {
         );
         throw error;
       }
+    }
+  }
+
+  private async createClaim(pod: Pod, claimName: string, template: PersistentVolumeClaimTemplate): Promise<void> {
+    const { namespace = "", name = "" } = pod.metadata;
+    try {
+      await this.client.create(namespace, {
+        apiVersion: "v1",
+        kind: "PersistentVolumeClaim",
+        metadata: {
+          name: claimName,
+          namespace,
+          ...(template.metadata?.labels && { labels: template.metadata.labels }),
+          ...(template.metadata?.annotations && { annotations: template.metadata.annotations }),
+          ownerReferences: [
+            {
+              apiVersion: "v1",
+              kind: "Pod",
+              name,
+              uid: pod.metadata.uid ?? "",
+              controller: true,
+              blockOwnerDeletion: true,
+            },
+          ],
+        },
+        spec: template.spec,
+      });
+    } catch (error) {
+      throw new Error(`create PVC ${claimName}: ${errorMessage(error)}`, { cause: error });
     }
   }
 }

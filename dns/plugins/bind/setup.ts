@@ -1,37 +1,42 @@
 import { isIP } from "node:net";
-import { CorefileError } from "../../corefile/directive.js";
+import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import { blockProperties } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
 const isLoopback = (address: string): boolean =>
   address === "lo" || address === "::1" || (isIP(address) === 4 && address.startsWith("127."));
 
+function checkAddresses({ args, line }: CorefileDirective): void {
+  if (args.length === 0) throw new CorefileError(line, "at least one address or interface name is expected");
+  for (const address of args) {
+    if (isLoopback(address)) continue;
+    const isAddress = isIP(address) > 0;
+    throw new CorefileError(
+      line,
+      isAddress
+        ? `only loopback addresses are listened on here, not ${address}`
+        : `not a valid IP address or interface name: ${JSON.stringify(address)}`,
+    );
+  }
+}
+
+function checkProperties(directive: CorefileDirective): void {
+  for (const property of blockProperties(directive)) {
+    if (property.name !== "except")
+      throw new CorefileError(property.line, `invalid option ${JSON.stringify(property.name)}`);
+    if (property.args.length === 0)
+      throw new CorefileError(property.line, "at least one address or interface must be given to except subdirective");
+  }
+}
+
 /**
  * Validates `bind ADDRESS...`. Only loopback addresses are accepted, because the listen address is fixed when the
  * cluster starts. Source: CoreDNS plugin/bind.
  */
 export const setup: PluginSetup = (_directive, _context, occurrences) => {
-  for (const { args, line, ...directive } of occurrences) {
-    if (args.length === 0) throw new CorefileError(line, "at least one address or interface name is expected");
-    for (const address of args) {
-      if (isLoopback(address)) continue;
-      const isAddress = isIP(address) > 0;
-      throw new CorefileError(
-        line,
-        isAddress
-          ? `only loopback addresses are listened on here, not ${address}`
-          : `not a valid IP address or interface name: ${JSON.stringify(address)}`,
-      );
-    }
-    for (const property of blockProperties({ args, line, ...directive })) {
-      if (property.name !== "except")
-        throw new CorefileError(property.line, `invalid option ${JSON.stringify(property.name)}`);
-      if (property.args.length === 0)
-        throw new CorefileError(
-          property.line,
-          "at least one address or interface must be given to except subdirective",
-        );
-    }
+  for (const directive of occurrences) {
+    checkAddresses(directive);
+    checkProperties(directive);
   }
   return undefined;
 };

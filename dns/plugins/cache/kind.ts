@@ -42,13 +42,15 @@ const hasType = (records: readonly ResourceRecord[], type: number): boolean =>
 /** The lower-case name at the end of a CNAME chain, or undefined if the chain loops or forks. */
 function followCnames(answers: readonly ResourceRecord[], from: string): string | undefined {
   const seen = new Set<string>();
-  for (let name = from; ; ) {
+  let name = from;
+  for (;;) {
     if (seen.has(name)) return undefined;
     seen.add(name);
     const targets = new Set<string>();
-    for (const record of answers)
+    for (const record of answers) {
       if (record.data.type === TYPE.CNAME && record.name.toLowerCase() === name)
         targets.add(record.data.target.toLowerCase());
+    }
     if (targets.size > 1) return undefined;
     const [target] = targets;
     if (target === undefined) return name;
@@ -76,6 +78,15 @@ function answersQuestion(
   return canonicalName !== undefined && hasRecord(canonicalName, (actual) => actual === type);
 }
 
+/** Classifies a response whose code is NOERROR. */
+function classifyNoError(answer: DnsAnswer, name: string, question: DnsQuestion): ResponseKind {
+  const { answers, authorities } = answer;
+  const hasSoa = hasType(authorities, TYPE.SOA);
+  if (answers.length > 0) return hasSoa && !answersQuestion(answer, name, question) ? "nodata" : "success";
+  if (hasSoa) return "nodata";
+  return hasType(authorities, TYPE.NS) ? "delegation" : "success";
+}
+
 /**
  * Classifies a response for caching. If `dnssecOk` is set, checks the validity period of signatures against `now`,
  * which is in seconds.
@@ -91,12 +102,9 @@ export function classifyResponse(
   if (question.type === TYPE.AXFR || question.type === TYPE.IXFR) return "other";
   if (dnssecOk && [...answers, ...authorities, ...additionals].some((record) => isSignatureOutOfDate(record, now)))
     return "other";
-  const hasSoa = hasType(authorities, TYPE.SOA);
   switch (rcode) {
     case RCODE.NOERROR:
-      if (answers.length > 0) return hasSoa && !answersQuestion(answer, name, question) ? "nodata" : "success";
-      if (hasSoa) return "nodata";
-      return hasType(authorities, TYPE.NS) ? "delegation" : "success";
+      return classifyNoError(answer, name, question);
     case RCODE.NXDOMAIN:
       return answers.length > 0 ? "other" : "nxdomain";
     case RCODE.SERVFAIL:

@@ -109,112 +109,147 @@ function toAnswer({ header, answers, authorities, additionals, edns, short = fal
   };
 }
 
+function chooseProtocol({ forceTcp, preferUdp }: ForwardOptions, { transport }: DnsRequest): UpstreamProtocol {
+  if (forceTcp) return "tcp";
+  return preferUdp || transport === "udp4" || transport === "udp6" ? "udp" : "tcp";
+}
+
+/** Whether the options require passing the query on to the next `forward` directive after this answer. */
+function callsForNextForwarder(options: ForwardOptions, { rcode, answers }: DnsAnswer): boolean {
+  const isNodata = rcode === RCODE.NOERROR && answers.length === 0;
+  return options.next.includes(rcode) || (options.nextOnNodata && isNodata);
+}
+
 /**
- * Creates the handler for one `forward` directive. `nextForwarder` handles names outside this directive's zone, and
- * queries whose response code is listed in the `next` option. Source: CoreDNS plugin/forward/forward.go.
+ * Cycles through the servers in `order`, skipping those that are down. Ends only if all are down and `failfast` is set.
  */
-function createForwarder(
+function* serversToTry(
+  order: readonly ForwardServer[],
   options: ForwardOptions,
   servers: ForwardContext,
-  nextForwarder: DnsPlugin["serve"] | undefined,
-): DnsPlugin["serve"] {
-  const { upstreams, random, now } = servers;
-  const orderServers = createServerOrder(options.policy, upstreams, random);
+): Generator<ForwardServer, undefined> {
+  const { upstreams, random } = servers;
   const isDown = ({ health }: ForwardServer): boolean => options.maxFails > 0 && health.fails > options.maxFails;
-  const shouldForward = (name: string): boolean =>
-    isInZone(name, options.from) && (name === options.from || !options.except.some((zone) => isInZone(name, zone)));
-  let concurrent = 0;
-
-  const queryServer = async (server: ForwardServer, request: DnsRequest): Promise<DnsReply> => {
-    const clientProtocol: UpstreamProtocol =
-      request.transport === "udp4" || request.transport === "udp6" ? "udp" : "tcp";
-    const preferredProtocol = options.preferUdp ? "udp" : clientProtocol;
-    const protocol = options.forceTcp ? "tcp" : preferredProtocol;
-    const queryOver = async (transport: UpstreamProtocol): Promise<DnsReply> => {
-      const startedAt = now();
-      const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
-      // A UDP reply that was merely cut short is not an error. It is treated as truncated.
-      if (reply.malformed && (transport === "tcp" || !reply.short)) throw new Error("dns: bad answer");
-      server.observe(rcodeOf(reply), (now() - startedAt) / 1000);
-      return reply;
-    };
-    const reply = await queryOver(protocol);
-    // With `prefer_udp`, repeat a truncated query over TCP. Otherwise, the client gets the truncated reply.
-    return isTruncated(reply) && options.preferUdp && protocol === "udp" ? queryOver("tcp") : reply;
-  };
-
-  /** Cycles through the healthy servers until one answers, or the time or the attempts run out. */
-  const forwardQuery = async (request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> => {
-    const order = orderServers();
-    const deadline = now() + DEADLINE_MS;
-    const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
-    let error = "no healthy proxies";
-    let index = 0;
-    let downInThisRound = 0;
-    let attempts = 0;
-    let failovers = 0;
-    while (now() < deadline && (maxAttempts === 0 || attempts < maxAttempts)) {
-      if (index >= order.length) {
-        index = 0;
-        downInThisRound = 0;
-      }
-      let server = order[index++];
-      if (isDown(server)) {
-        downInThisRound++;
-        if (downInThisRound < upstreams.length) continue;
-        servers.countAllDown();
-        if (options.failfast) break;
-        // If all servers seem down, the health checks are probably wrong, so try a random server.
-        server = upstreams[Math.floor(random() * upstreams.length)];
-      }
-      let reply: DnsReply;
-      try {
-        reply = await queryServer(server, request);
-      } catch (reason) {
-        error = (reason as Error).message;
-        if (options.maxFails > 0) server.health.check();
-        attempts++;
-        continue;
-      }
-      if (!isReplyTo(reply, request)) return failure(RCODE.FORMERR);
-      const answer = toAnswer(reply);
-      if (options.failover.includes(answer.rcode)) {
-        failovers++;
-        if (failovers < upstreams.length) continue;
-      }
-      const tryNext =
-        options.next.includes(answer.rcode) ||
-        (options.nextOnNodata && answer.rcode === RCODE.NOERROR && answer.answers.length === 0);
-      return tryNext && nextForwarder ? nextForwarder(request, next) : answer;
+  for (;;) {
+    let downCount = 0;
+    for (const server of order) {
+      if (isDown(server)) downCount++;
+      else yield server;
     }
-    return failure(RCODE.SERVFAIL, error);
-  };
+    if (downCount < upstreams.length) continue;
 
-  return (request, next) => {
-    if (!shouldForward(request.name)) return nextForwarder ? nextForwarder(request, next) : next(request);
-    if (options.maxConcurrent > 0 && concurrent >= options.maxConcurrent) {
+    servers.countAllDown();
+    if (options.failfast) return undefined;
+    // If all servers seem down, the health checks are probably wrong, so try a random server.
+    yield upstreams[Math.floor(random() * upstreams.length)];
+  }
+}
+
+/** Handles the queries of one `forward` directive. Source: CoreDNS plugin/forward/forward.go. */
+class DnsForwarder {
+  readonly #orderServers: () => readonly ForwardServer[];
+  #activeQueries = 0;
+
+  constructor(
+    private readonly options: ForwardOptions,
+    private readonly servers: ForwardContext,
+    /** Handles names outside this directive's zone, and queries whose response code is listed in the `next` option. */
+    private readonly nextForwarder: DnsForwarder | undefined,
+  ) {
+    this.#orderServers = createServerOrder(options.policy, servers.upstreams, servers.random);
+  }
+
+  serve(request: DnsRequest, next: DnsHandler): DnsAnswer | Promise<DnsAnswer> {
+    const { options, servers, nextForwarder } = this;
+    if (!this.#shouldForward(request.name)) return nextForwarder ? nextForwarder.serve(request, next) : next(request);
+    if (options.maxConcurrent > 0 && this.#activeQueries >= options.maxConcurrent) {
       servers.countRejected();
       return failure(RCODE.REFUSED, `concurrent queries exceeded maximum ${options.maxConcurrent}`);
     }
-    concurrent++;
-    return forwardQuery(request, next).finally(() => {
-      concurrent--;
+
+    this.#activeQueries++;
+    return this.#forwardQuery(request, next).finally(() => {
+      this.#activeQueries--;
     });
-  };
+  }
+
+  #shouldForward(name: string): boolean {
+    const { from, except } = this.options;
+    return isInZone(name, from) && (name === from || !except.some((zone) => isInZone(name, zone)));
+  }
+
+  /** Cycles through the healthy servers until one answers, or the time or the attempts run out. */
+  async #forwardQuery(request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> {
+    const { options, servers } = this;
+    const order = this.#orderServers();
+    const candidates = serversToTry(order, options, servers);
+    const deadline = servers.now() + DEADLINE_MS;
+    // A value of 0 means no limit.
+    const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
+    let lastError = "no healthy proxies";
+    let failedAttempts = 0;
+    let failovers = 0;
+
+    while (servers.now() < deadline && (maxAttempts === 0 || failedAttempts < maxAttempts)) {
+      const server = candidates.next().value;
+      if (!server) break;
+
+      let reply: DnsReply;
+      try {
+        reply = await this.#queryServer(server, request);
+      } catch (reason) {
+        lastError = (reason as Error).message;
+        if (options.maxFails > 0) server.health.check();
+        failedAttempts++;
+        continue;
+      }
+      if (!isReplyTo(reply, request)) return failure(RCODE.FORMERR);
+
+      const answer = toAnswer(reply);
+      if (options.failover.includes(answer.rcode)) {
+        failovers++;
+        if (failovers < servers.upstreams.length) continue;
+      }
+      return this.#answerOrPassOn(answer, request, next);
+    }
+    return failure(RCODE.SERVFAIL, lastError);
+  }
+
+  #answerOrPassOn(answer: DnsAnswer, request: DnsRequest, next: DnsHandler): DnsAnswer | Promise<DnsAnswer> {
+    const { options, nextForwarder } = this;
+    return nextForwarder && callsForNextForwarder(options, answer) ? nextForwarder.serve(request, next) : answer;
+  }
+
+  async #queryServer(server: ForwardServer, request: DnsRequest): Promise<DnsReply> {
+    const protocol = chooseProtocol(this.options, request);
+    const reply = await this.#queryOver(protocol, server, request);
+    // With `prefer_udp`, repeat a truncated query over TCP. Otherwise, the client gets the truncated reply.
+    const shouldRetry = isTruncated(reply) && this.options.preferUdp && protocol === "udp";
+    return shouldRetry ? this.#queryOver("tcp", server, request) : reply;
+  }
+
+  async #queryOver(transport: UpstreamProtocol, server: ForwardServer, request: DnsRequest): Promise<DnsReply> {
+    const { now, random } = this.servers;
+    const startedAt = now();
+    const reply = await server.upstream.query(encodeUpstreamQuery(request, random), transport);
+    // A UDP reply that was merely cut short is not an error. It is treated as truncated.
+    if (reply.malformed && (transport === "tcp" || !reply.short)) throw new Error("dns: bad answer");
+    server.observe(rcodeOf(reply), (now() - startedAt) / 1000);
+    return reply;
+  }
 }
 
 /** Chains all `forward` directives of a block into one plugin. */
 export function forward(
   directives: readonly { readonly options: ForwardOptions; readonly servers: ForwardContext }[],
 ): DnsPlugin {
-  const passToNextPlugin: DnsPlugin["serve"] = (request, next) => next(request);
-  const firstForwarder = directives.reduceRight<DnsPlugin["serve"] | undefined>(
-    (nextForwarder, { options, servers }) => createForwarder(options, servers, nextForwarder),
+  const firstForwarder = directives.reduceRight<DnsForwarder | undefined>(
+    (nextForwarder, { options, servers }) => new DnsForwarder(options, servers, nextForwarder),
     undefined,
   );
   return {
     name: "forward",
-    serve: firstForwarder ?? passToNextPlugin,
+    serve: (request, next) => (firstForwarder ? firstForwarder.serve(request, next) : next(request)),
     async stop() {
       for (const { servers } of directives) {
         for (const { upstream, health } of servers.upstreams) {

@@ -6,7 +6,7 @@ import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
 import { eof, ProtobufCursor } from "./cursor.js";
 import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
-import { readSpecial, type SpecialReader } from "./specials.js";
+import { type ProtobufFieldVisitor, readSpecial, type SpecialReader } from "./specials.js";
 
 type DecodedFields = Record<string, unknown>;
 
@@ -47,15 +47,29 @@ function skipField(reader: ProtobufCursor, start: number): void {
   do {
     if (reader.pos >= reader.end) throw eof();
     const { wireType } = readTag(reader);
-    if (wireType === WireType.Varint) reader.uint64();
-    else if (wireType === WireType.Bit64) reader.pos += 8;
-    else if (wireType === WireType.LengthDelimited) reader.readLengthDelimited();
-    else if (wireType === WireType.StartGroup) depth++;
-    else if (wireType === WireType.EndGroup) {
-      if (depth === 0) throw new DecodeError("proto: unexpected end of group");
-      depth--;
-    } else if (wireType === WireType.Bit32) reader.pos += 4;
-    else throw new DecodeError(`proto: illegal wireType ${wireType}`);
+    switch (wireType) {
+      case WireType.Varint:
+        reader.uint64();
+        break;
+      case WireType.Bit32:
+        reader.pos += 4;
+        break;
+      case WireType.Bit64:
+        reader.pos += 8;
+        break;
+      case WireType.LengthDelimited:
+        reader.readLengthDelimited();
+        break;
+      case WireType.StartGroup:
+        depth++;
+        break;
+      case WireType.EndGroup:
+        if (depth === 0) throw new DecodeError("proto: unexpected end of group");
+        depth--;
+        break;
+      default:
+        throw new DecodeError(`proto: illegal wireType ${wireType}`);
+    }
     if (reader.pos > reader.end) throw eof();
   } while (depth > 0);
 }
@@ -64,7 +78,7 @@ function skipField(reader: ProtobufCursor, start: number): void {
  * Calls `read` with each field's number and a function that asserts its wire type. Skips the field if `read` returns
  * false.
  */
-function forEachField(reader: ProtobufCursor, message: string, read: Parameters<SpecialReader["fields"]>[2]): void {
+function forEachField(reader: ProtobufCursor, message: string, read: ProtobufFieldVisitor): void {
   while (reader.pos < reader.end) {
     const tag = readTag(reader);
     checkTag(tag, message);
@@ -157,7 +171,7 @@ function readValue(reader: ProtobufCursor, type: TypeRef, earlierValue: unknown)
 function readMapEntry(reader: ProtobufCursor, valueType: TypeRef, target: DecodedFields): void {
   let key = "";
   let value: unknown;
-  // wire types in map entries are not checked
+  // Wire types in map entries are not checked.
   while (reader.pos < reader.end) {
     const { fieldNumber, start } = readTag(reader);
     if (fieldNumber === 1) key = reader.text();
@@ -199,11 +213,13 @@ const wrongWireTypeError = (wireType: number, field: string): DecodeError =>
   new DecodeError(`proto: wrong wireType = ${wireType} for field ${field}`);
 
 function readField(reader: ProtobufCursor, field: MessageField, wireType: number, decoded: DecodedFields): void {
+  // An inlined struct is a nested message in protobuf, but its fields belong to the parent in JSON.
   if ("message" in field) {
     if (wireType !== WireType.LengthDelimited) throw wrongWireTypeError(wireType, field.goName);
     reader.readNested(() => readMessage(reader, field.message, decoded));
     return;
   }
+
   const { type, jsonName } = field;
   if (type.k === "map") {
     if (wireType !== WireType.LengthDelimited) throw wrongWireTypeError(wireType, field.goName);
@@ -211,6 +227,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wireType: number
     reader.readNested(() => readMapEntry(reader, type.of, decoded[jsonName] as DecodedFields));
     return;
   }
+
   if (type.k === "list" && !type.message) {
     decoded[jsonName] ??= [];
     const items = decoded[jsonName] as unknown[];
@@ -224,6 +241,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wireType: number
     } else throw wrongWireTypeError(wireType, field.goName);
     return;
   }
+
   if (wireType !== getWireType(type)) throw wrongWireTypeError(wireType, field.goName);
   decoded[jsonName] = readValue(reader, type, decoded[jsonName]);
 }

@@ -7,9 +7,21 @@ import type { ListFrame } from "../encode.js";
 import { DecodeError } from "../errors.js";
 import { ProtobufCursor } from "./cursor.js";
 import { readFields, withGoErrors } from "./decode.js";
+import { varintLength } from "./sink.js";
 
 /** The field numbers of runtime.Unknown. */
 const FIELD = { typeMeta: 1, raw: 2, contentEncoding: 3, contentType: 4 } as const;
+const TYPE_META_FIELD = { apiVersion: 1, kind: 2 } as const;
+/** The field numbers that all list messages share. */
+const LIST_FIELD = { metadata: 1, items: 2 } as const;
+const WATCH_EVENT_FIELD = { type: 1, object: 2 } as const;
+const RAW_EXTENSION_FIELD = { raw: 1 } as const;
+
+const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
+/** An empty field takes one byte for its tag, and one for its length of zero. */
+const EMPTY_FIELD_BYTES = 2;
+/** The size of the envelope's last two fields, the content encoding and content type, which are always empty. */
+const TRAILER_BYTES = 2 * EMPTY_FIELD_BYTES;
 
 /** "k8s" and a NUL byte. */
 const MAGIC = Buffer.from([0x6b, 0x38, 0x73, 0x00]);
@@ -45,9 +57,9 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
   const writer = new BinaryWriter().raw(MAGIC);
   writer.tag(FIELD.typeMeta, WireType.LengthDelimited).fork();
   const bytes = writer
-    .tag(1, WireType.LengthDelimited)
+    .tag(TYPE_META_FIELD.apiVersion, WireType.LengthDelimited)
     .string(apiVersion)
-    .tag(2, WireType.LengthDelimited)
+    .tag(TYPE_META_FIELD.kind, WireType.LengthDelimited)
     .string(kind)
     .join()
     .finish();
@@ -66,47 +78,48 @@ export function unwrap(body: Buffer): RuntimeUnknown {
   if (!body.subarray(0, MAGIC.length).equals(MAGIC))
     throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");
   if (body.length === MAGIC.length) throw new DecodeError("empty body");
+  return withGoErrors(() => readEnvelope(new ProtobufCursor(body.subarray(MAGIC.length))));
+}
+
+function readEnvelope(reader: ProtobufCursor): RuntimeUnknown {
   const envelope = { apiVersion: "", kind: "", raw: EMPTY_BUFFER };
-  withGoErrors(() => {
-    const reader = new ProtobufCursor(body.subarray(MAGIC.length));
-    readFields(reader, "Unknown", (fieldNumber, expectWireType) => {
-      if (fieldNumber === FIELD.typeMeta) {
-        expectWireType(WireType.LengthDelimited, "TypeMeta");
-        reader.readNested(() =>
-          readFields(reader, "TypeMeta", (typeMetaField, expectTypeMetaWireType) => {
-            if (typeMetaField !== 1 && typeMetaField !== 2) return false;
-            expectTypeMetaWireType(WireType.LengthDelimited, typeMetaField === 1 ? "APIVersion" : "Kind");
-            envelope[typeMetaField === 1 ? "apiVersion" : "kind"] = reader.text();
-            return true;
-          }),
-        );
-      } else if (fieldNumber === FIELD.raw) {
-        expectWireType(WireType.LengthDelimited, "Raw");
-        envelope.raw = reader.readLengthDelimited();
-      } else if (fieldNumber === FIELD.contentEncoding || fieldNumber === FIELD.contentType) {
-        expectWireType(
-          WireType.LengthDelimited,
-          fieldNumber === FIELD.contentEncoding ? "ContentEncoding" : "ContentType",
-        );
-        reader.readLengthDelimited();
-      } else return false;
-      return true;
-    });
+  readFields(reader, "Unknown", (fieldNumber, expectWireType) => {
+    if (fieldNumber === FIELD.typeMeta) {
+      expectWireType(WireType.LengthDelimited, "TypeMeta");
+      reader.readNested(() => readTypeMeta(reader, envelope));
+    } else if (fieldNumber === FIELD.raw) {
+      expectWireType(WireType.LengthDelimited, "Raw");
+      envelope.raw = reader.readLengthDelimited();
+    } else if (fieldNumber === FIELD.contentEncoding || fieldNumber === FIELD.contentType) {
+      expectWireType(
+        WireType.LengthDelimited,
+        fieldNumber === FIELD.contentEncoding ? "ContentEncoding" : "ContentType",
+      );
+      reader.readLengthDelimited();
+    } else return false;
+    return true;
   });
   return envelope;
 }
 
-/** Returns the length of a varint. */
-function varintLength(value: number): number {
-  let length = 1;
-  for (let rest = value; rest > 0x7f; rest = Math.floor(rest / 128)) length++;
-  return length;
+function readTypeMeta(reader: ProtobufCursor, target: { apiVersion: string; kind: string }): void {
+  readFields(reader, "TypeMeta", (fieldNumber, expectWireType) => {
+    if (fieldNumber === TYPE_META_FIELD.apiVersion) {
+      expectWireType(WireType.LengthDelimited, "APIVersion");
+      target.apiVersion = reader.text();
+    } else if (fieldNumber === TYPE_META_FIELD.kind) {
+      expectWireType(WireType.LengthDelimited, "Kind");
+      target.kind = reader.text();
+    } else return false;
+    return true;
+  });
 }
 
-/** Encodes a list item, which is field 2 in every list message. */
+/** Encodes a message as an item of a list. */
 export function listItem(message: Uint8Array): Buffer {
-  const result = Buffer.allocUnsafe(1 + varintLength(message.length) + message.length);
-  result.set(message, writeTagAndLength(result, 0, 2, message.length));
+  const result = Buffer.allocUnsafe(fieldLength(message.length));
+  const contentStart = writeTagAndLength(result, 0, LIST_FIELD.items, message.length);
+  result.set(message, contentStart);
   return result;
 }
 
@@ -124,8 +137,7 @@ function writeTagAndLength(result: Buffer, start: number, fieldNumber: number, l
 }
 
 /**
- * Builds the envelope bytes before and after a list's items, given only the items' lengths. The list metadata is field
- * 1. Items need no separator.
+ * Builds the envelope bytes before and after a list's items, using only the items' lengths. Items need no separator.
  */
 export function listEnvelope(
   apiVersion: string,
@@ -135,12 +147,16 @@ export function listEnvelope(
 ): ListFrame {
   let length = fieldLength(metadata.length);
   for (const item of items) length += fieldLength(item.length);
+
   const empty = wrap(apiVersion, kind, EMPTY_BUFFER);
   // Take the part of the empty envelope that precedes its message field.
   const header = empty.subarray(0, empty.length - TRAILER_BYTES - EMPTY_FIELD_BYTES);
+
+  // The header is followed by the tag and length of the list message, and by the list's metadata.
   const inner = Buffer.allocUnsafe(1 + varintLength(length) + fieldLength(metadata.length));
   const listStart = writeTagAndLength(inner, 0, FIELD.raw, length);
-  inner.set(metadata, writeTagAndLength(inner, listStart, 1, metadata.length));
+  const metadataStart = writeTagAndLength(inner, listStart, LIST_FIELD.metadata, metadata.length);
+  inner.set(metadata, metadataStart);
   return {
     head: Buffer.concat([header, inner]),
     separator: Buffer.alloc(0),
@@ -148,23 +164,17 @@ export function listEnvelope(
   };
 }
 
-const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
-/** An empty field takes one byte for its tag, and one for its length of zero. */
-const EMPTY_FIELD_BYTES = 2;
-/** The size of the envelope's last two fields, the content encoding and content type, which are always empty. */
-const TRAILER_BYTES = 2 * EMPTY_FIELD_BYTES;
-
 /**
  * Encodes a WatchEvent with a 4-byte big-endian length prefix. Only the embedded object has an envelope. Source:
  * serializer/protobuf RawSerializer, util/framer.
  */
 export function watchFrame(type: string, object: Uint8Array): Buffer {
   const writer = new BinaryWriter()
-    .tag(1, WireType.LengthDelimited)
+    .tag(WATCH_EVENT_FIELD.type, WireType.LengthDelimited)
     .string(type)
-    .tag(2, WireType.LengthDelimited)
+    .tag(WATCH_EVENT_FIELD.object, WireType.LengthDelimited)
     .fork();
-  writer.tag(1, WireType.LengthDelimited).bytes(object).join();
+  writer.tag(RAW_EXTENSION_FIELD.raw, WireType.LengthDelimited).bytes(object).join();
   const event = writer.finish();
   const frame = Buffer.allocUnsafe(4 + event.length);
   frame.writeUInt32BE(event.length);

@@ -7,6 +7,13 @@ const MAX_RETAINED_SIZE = 256 * 1024;
 const MAX_SHORT_STRING = 40;
 const UINT32_RANGE = 0x1_0000_0000;
 
+/** Returns the size of a number as a varint, which holds 7 bits per byte. */
+export function varintLength(value: number): number {
+  let length = 1;
+  for (let rest = value; rest > 0x7f; rest = Math.floor(rest / 128)) length++;
+  return length;
+}
+
 /**
  * A protobuf writer with the methods of the library's BinaryWriter, but with one reusable buffer instead of an array
  * per message. A nested message is written in place: one byte is reserved for its length, and the content is shifted if
@@ -74,8 +81,8 @@ export class ProtobufSink {
       this.#data[start] = length;
       return this;
     }
-    // The size of the length as a varint, at 7 bits per byte.
-    const lengthSize = length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
+
+    const lengthSize = varintLength(length);
     // Grow the buffer before rewinding `#pos`, because growing keeps only the bytes before `#pos`.
     this.#reserve(lengthSize - 1);
     const end = this.#pos;
@@ -87,29 +94,28 @@ export class ProtobufSink {
   }
 
   string(text: string): this {
-    const { length } = text;
-    // Fast path for short ASCII strings. Any other character falls through to the general path.
-    if (length <= MAX_SHORT_STRING) {
-      this.#reserve(1 + length);
-      const data = this.#data;
-      let offset = this.#pos;
-      data[offset++] = length;
-      let i = 0;
-      for (; i < length; i++) {
-        const unit = text.charCodeAt(i);
-        if (unit > 0x7f) break;
-        data[offset++] = unit;
-      }
-      if (i === length) {
-        this.#pos = offset;
-        return this;
-      }
-    }
+    if (text.length <= MAX_SHORT_STRING && this.#tryWriteShortAscii(text)) return this;
     const bytes = Buffer.byteLength(text);
     this.#varint(bytes);
     this.#reserve(bytes);
     this.#pos += this.#data.write(text, this.#pos, "utf8");
     return this;
+  }
+
+  /** The fast path of `string`. Returns false, without advancing, if the text is not ASCII. */
+  #tryWriteShortAscii(text: string): boolean {
+    const { length } = text;
+    this.#reserve(1 + length);
+    const data = this.#data;
+    let offset = this.#pos;
+    data[offset++] = length;
+    for (let i = 0; i < length; i++) {
+      const unit = text.charCodeAt(i);
+      if (unit > 0x7f) return false;
+      data[offset++] = unit;
+    }
+    this.#pos = offset;
+    return true;
   }
 
   bytes(value: Uint8Array): this {

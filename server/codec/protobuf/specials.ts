@@ -40,7 +40,7 @@ let lastTimestamp = { text: "", seconds: Number.NaN, nanos: 0 };
 function writeTimestamp(writer: ProtobufSink, text: string): void {
   if (text !== lastTimestamp.text) {
     const fraction = /\.(\d+)Z$/.exec(text)?.[1] ?? "";
-    const wholeSeconds = fraction ? `${text.slice(0, -fraction.length - 2)}Z` : text;
+    const wholeSeconds = fraction ? `${text.slice(0, text.lastIndexOf("."))}Z` : text;
     lastTimestamp = {
       text,
       seconds: Date.parse(wholeSeconds) / 1000,
@@ -82,42 +82,51 @@ export function createSpecialEncoder(name: GoSpecial, structEncoder: (name: stri
     case "FieldsV1":
     case "JSON":
       return writeRawJson;
-    default: {
-      // The remaining types are the JSONSchemaPropsOr* unions, which hold a schema, a boolean or a list.
-      const encodeSchema = structEncoder(SCHEMA);
-      const writeSchema = (writer: ProtobufSink, fieldNumber: number, value: unknown): void => {
-        writer.tag(fieldNumber, WireType.LengthDelimited).fork();
-        encodeSchema(writer, value);
-        writer.join();
-      };
-      if (name === "JSONSchemaPropsOrBool")
-        return (writer, value) => {
-          // Set the `allows` field, which is also true when a schema is given. Source: apiextensions/v1 marshal.go
-          writer.tag(1, WireType.Varint).bool(value === true || (typeof value === "object" && value !== null));
-          if (typeof value === "object" && value !== null) writeSchema(writer, 2, value);
-        };
-      return (writer, value) => {
-        if (isAbsent(value)) return;
-        if (!Array.isArray(value)) return writeSchema(writer, 1, value);
-        for (const item of value)
-          if (name === "JSONSchemaPropsOrArray") writeSchema(writer, 2, item);
-          else writer.tag(2, WireType.LengthDelimited).string(item as string);
-      };
-    }
+    default:
+      return createSchemaUnionEncoder(name, structEncoder(SCHEMA));
   }
+}
+
+/** Creates the encoder for one of the JSONSchemaPropsOr* unions, which hold a schema, or else a boolean or a list. */
+function createSchemaUnionEncoder(name: GoSpecial, encodeSchema: ValueEncoder): ValueEncoder {
+  const writeSchema = (writer: ProtobufSink, fieldNumber: number, value: unknown): void => {
+    writer.tag(fieldNumber, WireType.LengthDelimited).fork();
+    encodeSchema(writer, value);
+    writer.join();
+  };
+
+  if (name === "JSONSchemaPropsOrBool")
+    return (writer, value) => {
+      const isSchema = typeof value === "object" && value !== null;
+      // Set the `allows` field, which is also true when a schema is given. Source: apiextensions/v1 marshal.go
+      writer.tag(1, WireType.Varint).bool(value === true || isSchema);
+      if (isSchema) writeSchema(writer, 2, value);
+    };
+
+  return (writer, value) => {
+    if (isAbsent(value)) return;
+    if (!Array.isArray(value)) return writeSchema(writer, 1, value);
+    for (const item of value) {
+      if (name === "JSONSchemaPropsOrArray") writeSchema(writer, 2, item);
+      else writer.tag(2, WireType.LengthDelimited).string(item as string);
+    }
+  };
 }
 
 /** Go's zero time, 0001-01-01T00:00:00Z, in seconds: null in JSON, absent in protobuf. */
 const ZERO_TIME = -62_135_596_800;
 
+/** Reads one field of a message, and returns true. Returns false if the field is unknown and must be skipped. */
+export type ProtobufFieldVisitor = (
+  fieldNumber: number,
+  expectWireType: (expected: WireType, field: string) => void,
+) => boolean;
+
 /** The decoder functions that `readSpecial` depends on. */
 export interface SpecialReader {
-  /** Calls `read` for each field of a message. If `read` returns false, the field is skipped as unknown. */
-  fields(
-    reader: ProtobufCursor,
-    message: string,
-    read: (fieldNumber: number, expectWireType: (expected: WireType, field: string) => void) => boolean,
-  ): void;
+  /** Calls `read` for each field of a message. */
+  fields(reader: ProtobufCursor, message: string, read: ProtobufFieldVisitor): void;
+  /** Reads a nested message of the named struct into `target`. */
   message(reader: ProtobufCursor, struct: string, target: Record<string, unknown>): void;
 }
 
@@ -140,7 +149,7 @@ function rfc3339(seconds: number): string {
   const text =
     Number.isFinite(seconds) && Math.abs(seconds) < MAX_DATE_SECONDS ? new Date(seconds * 1000).toISOString() : "";
   if (!/^\d{4}-/.test(text)) throw new DecodeError("Time.MarshalJSON: year outside of range [0,9999]");
-  return text.slice(0, 19);
+  return text.slice(0, "YYYY-MM-DDTHH:MM:SS".length);
 }
 
 function parseQuantity(text: string): string {
@@ -158,87 +167,121 @@ function parseQuantity(text: string): string {
 export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
   switch (name) {
     case "Time":
-    case "MicroTime": {
-      if (reader.pos === reader.end) return undefined;
-      let seconds = 0;
-      let nanos = 0;
-      decoder.fields(reader, "Timestamp", (fieldNumber, expectWireType) => {
-        if (fieldNumber === 1) {
-          expectWireType(WireType.Varint, "Seconds");
-          seconds = Number(reader.int64());
-        } else if (fieldNumber === 2) {
-          expectWireType(WireType.Varint, "Nanos");
-          nanos = reader.int32();
-        } else return false;
-        return true;
-      });
-      if (name === "Time") return seconds === ZERO_TIME ? undefined : `${rfc3339(seconds)}Z`;
-      const micros = Math.trunc(nanos / 1000);
-      // Like Go's time.Unix, accept nanoseconds that are negative or exceed a second, and carry them into the seconds.
-      const carry = Math.floor(micros / 1_000_000);
-      const fraction = micros - carry * 1_000_000;
-      if (seconds + carry === ZERO_TIME && fraction === 0) return undefined;
-      return `${rfc3339(seconds + carry)}.${String(fraction).padStart(6, "0")}Z`;
-    }
-    case "Duration": {
-      let nanos = 0;
-      decoder.fields(reader, "Duration", (fieldNumber, expectWireType) => {
-        if (fieldNumber !== 1) return false;
-        expectWireType(WireType.Varint, "Duration");
-        nanos = Number(reader.int64());
-        return true;
-      });
-      return formatDuration(nanos / 1e6);
-    }
-    case "Quantity": {
-      let text: string | undefined;
-      decoder.fields(reader, "Quantity", (fieldNumber, expectWireType) => {
-        if (fieldNumber !== 1) return false;
-        expectWireType(WireType.LengthDelimited, "String_");
-        text = parseQuantity(reader.text());
-        return true;
-      });
-      return text;
-    }
-    case "IntOrString": {
-      let type = 0;
-      let number = 0;
-      let text = "";
-      decoder.fields(reader, "IntOrString", (fieldNumber, expectWireType) => {
-        if (fieldNumber === 1) {
-          expectWireType(WireType.Varint, "Type");
-          type = Number(reader.int64());
-        } else if (fieldNumber === 2) {
-          expectWireType(WireType.Varint, "IntVal");
-          number = reader.int32();
-        } else if (fieldNumber === 3) {
-          expectWireType(WireType.LengthDelimited, "StrVal");
-          text = reader.text();
-        } else return false;
-        return true;
-      });
-      return type === 1 ? text : number;
-    }
+    case "MicroTime":
+      return readTime(name, reader, decoder);
+    case "Duration":
+      return readDuration(reader, decoder);
+    case "Quantity":
+      return readQuantity(reader, decoder);
+    case "IntOrString":
+      return readIntOrString(reader, decoder);
     case "RawExtension":
     case "FieldsV1":
-    case "JSON": {
-      let value: unknown;
-      decoder.fields(reader, name, (fieldNumber, expectWireType) => {
-        if (fieldNumber !== 1) return false;
-        expectWireType(WireType.LengthDelimited, "Raw");
-        value = parseRaw(reader.readLengthDelimited());
-        return true;
-      });
-      return value;
-    }
+    case "JSON":
+      return readRawJson(name, reader, decoder);
+    case "JSONSchemaPropsOrBool":
+      return readSchemaOrBool(reader, decoder);
     default:
-      return readSchemaUnion(name, reader, decoder);
+      return readSchemaOrList(name, reader, decoder);
   }
 }
 
-/** Reads one of the JSONSchemaPropsOr* unions, which hold a schema, or else a boolean or a list. */
-function readSchemaUnion(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
+function readTime(name: "Time" | "MicroTime", reader: ProtobufCursor, decoder: SpecialReader): string | undefined {
+  if (reader.pos === reader.end) return undefined;
+  let seconds = 0;
+  let nanos = 0;
+  decoder.fields(reader, "Timestamp", (fieldNumber, expectWireType) => {
+    if (fieldNumber === 1) {
+      expectWireType(WireType.Varint, "Seconds");
+      seconds = Number(reader.int64());
+    } else if (fieldNumber === 2) {
+      expectWireType(WireType.Varint, "Nanos");
+      nanos = reader.int32();
+    } else return false;
+    return true;
+  });
+  if (name === "Time") return seconds === ZERO_TIME ? undefined : `${rfc3339(seconds)}Z`;
+
+  const micros = Math.trunc(nanos / 1000);
+  // Like Go's time.Unix, accept nanoseconds that are negative or exceed a second, and carry them into the seconds.
+  const carry = Math.floor(micros / 1_000_000);
+  const fraction = micros - carry * 1_000_000;
+  if (seconds + carry === ZERO_TIME && fraction === 0) return undefined;
+  return `${rfc3339(seconds + carry)}.${String(fraction).padStart(6, "0")}Z`;
+}
+
+function readDuration(reader: ProtobufCursor, decoder: SpecialReader): string {
+  let nanos = 0;
+  decoder.fields(reader, "Duration", (fieldNumber, expectWireType) => {
+    if (fieldNumber !== 1) return false;
+    expectWireType(WireType.Varint, "Duration");
+    nanos = Number(reader.int64());
+    return true;
+  });
+  return formatDuration(nanos / 1e6);
+}
+
+function readQuantity(reader: ProtobufCursor, decoder: SpecialReader): string | undefined {
+  let text: string | undefined;
+  decoder.fields(reader, "Quantity", (fieldNumber, expectWireType) => {
+    if (fieldNumber !== 1) return false;
+    expectWireType(WireType.LengthDelimited, "String_");
+    text = parseQuantity(reader.text());
+    return true;
+  });
+  return text;
+}
+
+function readIntOrString(reader: ProtobufCursor, decoder: SpecialReader): number | string {
+  let isString = false;
+  let number = 0;
+  let text = "";
+  decoder.fields(reader, "IntOrString", (fieldNumber, expectWireType) => {
+    if (fieldNumber === 1) {
+      expectWireType(WireType.Varint, "Type");
+      isString = Number(reader.int64()) === 1;
+    } else if (fieldNumber === 2) {
+      expectWireType(WireType.Varint, "IntVal");
+      number = reader.int32();
+    } else if (fieldNumber === 3) {
+      expectWireType(WireType.LengthDelimited, "StrVal");
+      text = reader.text();
+    } else return false;
+    return true;
+  });
+  return isString ? text : number;
+}
+
+function readRawJson(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
+  let value: unknown;
+  decoder.fields(reader, name, (fieldNumber, expectWireType) => {
+    if (fieldNumber !== 1) return false;
+    expectWireType(WireType.LengthDelimited, "Raw");
+    value = parseRaw(reader.readLengthDelimited());
+    return true;
+  });
+  return value;
+}
+
+function readSchemaOrBool(reader: ProtobufCursor, decoder: SpecialReader): unknown {
   let allows = false;
+  let schema: Record<string, unknown> | undefined;
+  decoder.fields(reader, "JSONSchemaPropsOrBool", (fieldNumber, expectWireType) => {
+    if (fieldNumber === 1) {
+      expectWireType(WireType.Varint, "Allows");
+      allows = reader.bool();
+    } else if (fieldNumber === 2) {
+      expectWireType(WireType.LengthDelimited, "Schema");
+      schema ??= {};
+      decoder.message(reader, SCHEMA, schema);
+    } else return false;
+    return true;
+  });
+  return schema ?? allows;
+}
+
+/** Reads a JSONSchemaPropsOrArray, whose list holds schemas, or a JSONSchemaPropsOrStringArray. */
+function readSchemaOrList(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialReader): unknown {
   let schema: Record<string, unknown> | undefined;
   let list: unknown[] | undefined;
   const readSchema = (target: Record<string, unknown>): Record<string, unknown> => {
@@ -246,16 +289,6 @@ function readSchemaUnion(name: GoSpecial, reader: ProtobufCursor, decoder: Speci
     return target;
   };
   decoder.fields(reader, name, (fieldNumber, expectWireType) => {
-    if (name === "JSONSchemaPropsOrBool") {
-      if (fieldNumber === 1) {
-        expectWireType(WireType.Varint, "Allows");
-        allows = reader.bool();
-      } else if (fieldNumber === 2) {
-        expectWireType(WireType.LengthDelimited, "Schema");
-        schema = readSchema(schema ?? {});
-      } else return false;
-      return true;
-    }
     if (fieldNumber === 1) {
       expectWireType(WireType.LengthDelimited, "Schema");
       schema = readSchema(schema ?? {});
@@ -266,6 +299,5 @@ function readSchemaUnion(name: GoSpecial, reader: ProtobufCursor, decoder: Speci
     } else return false;
     return true;
   });
-  if (name === "JSONSchemaPropsOrBool") return schema ?? allows;
   return list ?? schema;
 }

@@ -14,6 +14,8 @@ const NUL_PADDING = "\0\0\0\0";
 
 const UTF8_BOM_BYTES = 3;
 const UTF16_BOM_BYTES = 2;
+const UTF16_BIG_ENDIAN_BOM = 0xfeff;
+const UTF16_LITTLE_ENDIAN_BOM = 0xfffe;
 const UTF16_UNIT_BYTES = 2;
 const CONTROL_ERROR = "control characters are not allowed";
 /** Control characters except blanks and line ends. */
@@ -23,9 +25,11 @@ const LONE_SURROGATE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[
 export function decodeSource(input: string | Uint8Array): YamlSource {
   if (typeof input === "string") return sourceFromText(input);
   const bytes = Buffer.from(input.buffer, input.byteOffset, input.byteLength);
-  const byteOrderMark = bytes.length >= 2 ? bytes.readUInt16BE(0) : 0;
-  if (byteOrderMark === 0xfffe || byteOrderMark === 0xfeff)
-    return sourceFromUtf16(bytes.subarray(2), byteOrderMark === 0xfeff);
+  const byteOrderMark = bytes.length >= UTF16_BOM_BYTES ? bytes.readUInt16BE(0) : undefined;
+  const isBigEndian = byteOrderMark === UTF16_BIG_ENDIAN_BOM;
+  if (isBigEndian || byteOrderMark === UTF16_LITTLE_ENDIAN_BOM)
+    return sourceFromUtf16(bytes.subarray(UTF16_BOM_BYTES), isBigEndian);
+
   if (isUtf8(bytes)) return sourceFromText(bytes.toString("utf8"));
   const { offset, error } = findInvalidUtf8(bytes);
   return sourceFromText(bytes.toString("utf8", 0, offset), error);
@@ -47,6 +51,7 @@ function sourceFromUtf16(bytes: Buffer, isBigEndian: boolean): YamlSource {
   const controlIndex = text.search(CONTROL);
   const truncateAt = (offset: number, error: string): YamlSource =>
     truncateAtError(text, offset, UTF16_BOM_BYTES, () => UTF16_UNIT_BYTES, error);
+
   if (controlIndex >= 0 && (loneSurrogateIndex < 0 || controlIndex < loneSurrogateIndex))
     return truncateAt(controlIndex, CONTROL_ERROR);
   if (loneSurrogateIndex >= 0)
@@ -96,21 +101,32 @@ function truncateAtError(
   return { text: text.slice(0, chunkStart) + NUL_PADDING, error };
 }
 
-/** Finds the position of the first byte that is not valid UTF-8, and the error. */
+/** The smallest code point for each length of a UTF-8 sequence. A smaller value is an overlong encoding. */
+const MIN_CODE_POINT_BY_WIDTH = [0, 0, 0x80, 0x800, 0x10000];
+
+/** Returns libyaml's error if the UTF-8 sequence at `offset` is invalid. */
+function utf8SequenceError(bytes: Buffer, offset: number): string | undefined {
+  const first = bytes[offset];
+  const width = utf8SequenceLength(first);
+  if (width === 0) return "invalid leading UTF-8 octet";
+  if (offset + width > bytes.length) return "incomplete UTF-8 octet sequence";
+
+  // The code point consists of the first byte's bits after its length marker, and six bits of each further byte.
+  let value = width === 1 ? first : first & (0x7f >> width);
+  for (let i = 1; i < width; i++) {
+    if (!isUtf8Continuation(bytes[offset + i])) return "invalid trailing UTF-8 octet";
+    value = (value << 6) | (bytes[offset + i] & 0x3f);
+  }
+
+  if (value < MIN_CODE_POINT_BY_WIDTH[width]) return "invalid length of a UTF-8 sequence";
+  const isSurrogate = value >= 0xd800 && value <= 0xdfff;
+  return isSurrogate || value > 0x10ffff ? "invalid Unicode character" : undefined;
+}
+
+/** Finds the first invalid UTF-8 sequence. The input must contain one. */
 function findInvalidUtf8(bytes: Buffer): { offset: number; error: string } {
-  for (let offset = 0; ; ) {
-    const first = bytes[offset];
-    const width = utf8SequenceLength(first);
-    if (width === 0) return { offset, error: "invalid leading UTF-8 octet" };
-    if (offset + width > bytes.length) return { offset, error: "incomplete UTF-8 octet sequence" };
-    let value = width === 1 ? first : first & (0x7f >> width);
-    for (let i = 1; i < width; i++) {
-      if (!isUtf8Continuation(bytes[offset + i])) return { offset, error: "invalid trailing UTF-8 octet" };
-      value = (value << 6) | (bytes[offset + i] & 0x3f);
-    }
-    // Reject overlong encodings. The array holds the smallest code point for each width.
-    if (value < [0, 0, 0x80, 0x800, 0x10000][width]) return { offset, error: "invalid length of a UTF-8 sequence" };
-    if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff) return { offset, error: "invalid Unicode character" };
-    offset += width;
+  for (let offset = 0; ; offset += utf8SequenceLength(bytes[offset])) {
+    const error = utf8SequenceError(bytes, offset);
+    if (error) return { offset, error };
   }
 }

@@ -4,13 +4,19 @@ import type { DecisionServices } from "../types.js";
 import { admissionForbidden } from "./errors.js";
 import { lookupObject, lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
-import type { AdmissionPlugin } from "./types.js";
+import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /** Returns the global default class. If there are several, the lowest priority wins. */
 const findDefaultClass = (services: DecisionServices): PriorityClass | undefined =>
   lookupObjects(services, PRIORITY_CLASSES)
     .filter((priorityClass) => priorityClass.globalDefault)
     .sort((a, b) => (a.value ?? 0) - (b.value ?? 0))[0];
+
+function getPriorityClass(attributes: AdmissionAttributes, services: DecisionServices, name: string): PriorityClass {
+  const priorityClass = lookupObject(services, PRIORITY_CLASSES, name);
+  if (!priorityClass) throw admissionForbidden(attributes, `no PriorityClass with name ${name} was found`);
+  return priorityClass;
+}
 
 /**
  * Sets a pod's priority and preemption policy from its PriorityClass, and allows only one default class. Source:
@@ -33,33 +39,26 @@ export const priority: AdmissionPlugin = {
     const { operation, object, old } = attributes;
     const spec = object.spec;
     if (operation === "UPDATE") {
-      // an update keeps the values that were set at creation
+      // An update keeps the values that were set at creation.
       spec.priority ??= old?.spec.priority;
       spec.preemptionPolicy ??= old?.spec.preemptionPolicy;
       return;
     }
-    let value = 0;
-    let policy = "PreemptLowerPriority";
-    if (spec.priorityClassName) {
-      const priorityClass = lookupObject(services, PRIORITY_CLASSES, spec.priorityClassName);
-      if (!priorityClass)
-        throw admissionForbidden(attributes, `no PriorityClass with name ${spec.priorityClassName} was found`);
-      value = priorityClass.value ?? 0;
-      policy = priorityClass.preemptionPolicy ?? policy;
-    } else {
-      const globalDefault = findDefaultClass(services);
-      if (globalDefault) {
-        spec.priorityClassName = globalDefault.metadata.name;
-        value = globalDefault.value ?? 0;
-        policy = globalDefault.preemptionPolicy ?? policy;
-      }
-    }
+
+    const priorityClass = spec.priorityClassName
+      ? getPriorityClass(attributes, services, spec.priorityClassName)
+      : findDefaultClass(services);
+    if (priorityClass) spec.priorityClassName ||= priorityClass.metadata.name;
+
+    const value = priorityClass?.value ?? 0;
     if (spec.priority !== undefined && spec.priority !== null && spec.priority !== value)
       throw admissionForbidden(
         attributes,
         `the integer value of priority (${spec.priority}) must not be provided in pod spec; priority admission controller computed ${value} from the given PriorityClass name`,
       );
     spec.priority = value;
+
+    const policy = priorityClass?.preemptionPolicy ?? "PreemptLowerPriority";
     if ((spec.preemptionPolicy ?? policy) !== policy)
       throw admissionForbidden(
         attributes,

@@ -1,7 +1,7 @@
 import { equalLists } from "../../../api/kinds/resource-list.js";
 import { PODS, RUNTIME_CLASSES } from "../../../api/kinds/resources.js";
-import type { Toleration } from "../../../api/kinds/schema/api/core.v1.js";
-import type { RuntimeClass } from "../../../api/kinds/schema/api/node.v1.js";
+import type { PodSpec, Toleration } from "../../../api/kinds/schema/api/core.v1.js";
+import type { RuntimeClass, Scheduling } from "../../../api/kinds/schema/api/node.v1.js";
 import { semanticEqual } from "../../../api/kinds/validation/equality.js";
 import { quote } from "../../../api/machinery/field.js";
 import { bareError } from "../../errors.js";
@@ -27,18 +27,7 @@ export const runtimeClass: AdmissionPlugin = {
         throw admissionForbidden(attributes, OVERHEAD_MISMATCH);
       spec.overhead = overhead.podFixed && { ...overhead.podFixed };
     }
-    if (!scheduling) return;
-    for (const [key, value] of Object.entries<string>(scheduling.nodeSelector ?? {})) {
-      const podValue = spec.nodeSelector?.[key];
-      if (podValue !== undefined && podValue !== value)
-        throw admissionForbidden(
-          attributes,
-          `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${podValue}`,
-        );
-      spec.nodeSelector = { ...spec.nodeSelector, [key]: value };
-    }
-    const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
-    if (tolerations.length) spec.tolerations = tolerations;
+    if (scheduling) applyScheduling(attributes, spec, scheduling);
   },
   validate(attributes, _ctx, services) {
     if (!isWriteOf(attributes, PODS)) return;
@@ -69,6 +58,22 @@ function getRuntimeClass(attributes: AdmissionAttributes, services: DecisionServ
     : admissionForbidden(attributes, `pod rejected: RuntimeClass ${quote(name)} not found`);
 }
 
+/** Merges the class's node selector and tolerations into the pod's. Throws if the node selectors conflict. */
+function applyScheduling(attributes: AdmissionAttributes, spec: PodSpec, scheduling: Scheduling): void {
+  for (const [key, value] of Object.entries<string>(scheduling.nodeSelector ?? {})) {
+    const podValue = spec.nodeSelector?.[key];
+    if (podValue !== undefined && podValue !== value)
+      throw admissionForbidden(
+        attributes,
+        `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${podValue}`,
+      );
+    spec.nodeSelector = { ...spec.nodeSelector, [key]: value };
+  }
+
+  const tolerations = mergeTolerations(spec.tolerations ?? [], scheduling.tolerations ?? []);
+  if (tolerations.length) spec.tolerations = tolerations;
+}
+
 /**
  * Merges two lists, dropping duplicates and tolerations that another one covers. Source: pkg/util/tolerations
  * MergeTolerations.
@@ -97,15 +102,13 @@ function isSuperset(superset: Toleration, toleration: Toleration): boolean {
   });
   const wide = normalize(superset);
   const narrow = normalize(toleration);
-  // an empty key with Exists matches all keys
-  if (narrow.key !== wide.key && (wide.key !== "" || wide.operator !== "Exists")) return false;
+
+  const coversAllKeys = wide.key === "" && wide.operator === "Exists";
+  if (narrow.key !== wide.key && !coversAllKeys) return false;
   if (narrow.effect !== wide.effect && wide.effect !== "") return false;
-  if (
-    wide.effect === "NoExecute" &&
-    wide.seconds !== undefined &&
-    (narrow.seconds === undefined || narrow.seconds > wide.seconds)
-  )
-    return false;
+  const expiresEarlier = wide.seconds !== undefined && (narrow.seconds === undefined || narrow.seconds > wide.seconds);
+  if (wide.effect === "NoExecute" && expiresEarlier) return false;
+
   if (wide.operator === "Equal" || wide.operator === "")
     return narrow.operator === "Equal" && narrow.value === wide.value;
   return wide.operator === "Exists";

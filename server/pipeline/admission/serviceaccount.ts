@@ -26,6 +26,7 @@ export const serviceAccount: AdmissionPlugin = {
     const { object } = attributes;
     const spec = object.spec;
     if (object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined) return validateMirrorPod(attributes, spec);
+
     spec.serviceAccountName ||= "default";
     spec.serviceAccount = spec.serviceAccountName;
     const account = getServiceAccount(attributes, services, spec.serviceAccountName);
@@ -42,6 +43,7 @@ export const serviceAccount: AdmissionPlugin = {
     const spec = object.spec;
     if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR_POD_ANNOTATION] !== undefined)
       return validateMirrorPod(attributes, spec);
+
     if (!spec.serviceAccountName)
       throw admissionForbidden(
         attributes,
@@ -94,16 +96,21 @@ function getServiceAccount(attributes: AdmissionAttributes, services: DecisionSe
   throw admissionForbidden(attributes, `error looking up service account ${attributes.namespace}/${name}: ${reason}`);
 }
 
+function unusedTokenVolumeName(volumes: readonly Volume[], services: DecisionServices): string {
+  const usedNames = new Set(volumes.map((volume) => volume.name));
+  for (;;) {
+    const name = generateName(VOLUME_PREFIX, () => services.random());
+    if (!usedNames.has(name)) return name;
+  }
+}
+
 /** Mounts the projected token volume in each container that has no mount at the token path. */
 function mountToken(spec: PodSpec, services: DecisionServices): void {
   spec.volumes ??= [];
   const { volumes } = spec;
-  const usedNames = new Set(volumes.map((volume) => volume.name));
   const existing = volumes.find((volume) => volume.name?.startsWith(VOLUME_PREFIX));
-  let name = existing?.name;
-  if (!name)
-    do name = generateName(VOLUME_PREFIX, () => services.random());
-    while (usedNames.has(name));
+  const name = existing?.name ?? unusedTokenVolumeName(volumes, services);
+
   let isVolumeNeeded = false;
   for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])] as Container[]) {
     if (container.volumeMounts?.some((mount) => mount.mountPath === TOKEN_PATH)) continue;
@@ -136,6 +143,20 @@ const mountableSecrets = (account: ServiceAccount): ReadonlySet<string | undefin
 const notMountableMessage = (account: ServiceAccount): string =>
   `is not allowed because service account ${account.metadata.name} does not reference that secret`;
 
+/** Lists the Secrets in a container's environment. `usedBy` describes each reference for error messages. */
+function* environmentSecrets({
+  env,
+  envFrom,
+}: Pick<Container, "env" | "envFrom">): Generator<{ secret: string | undefined; usedBy: string }> {
+  for (const { name, valueFrom } of env ?? []) {
+    const secret = valueFrom?.secretKeyRef?.name;
+    if (secret !== undefined) yield { secret, usedBy: `envVar ${name}` };
+  }
+  for (const { secretRef } of envFrom ?? []) {
+    if (secretRef) yield { secret: secretRef.name, usedBy: "envFrom" };
+  }
+}
+
 /** Throws if a container's environment uses a Secret that the ServiceAccount does not list. */
 function validateContainerSecrets(
   attributes: AdmissionAttributes,
@@ -146,20 +167,13 @@ function validateContainerSecrets(
   const mountable = mountableSecrets(account);
   const messageSuffix = notMountableMessage(account);
   for (const container of containers ?? []) {
-    for (const env of container.env ?? []) {
-      const secret = env.valueFrom?.secretKeyRef?.name;
-      if (secret !== undefined && !mountable.has(secret))
+    for (const { secret, usedBy } of environmentSecrets(container)) {
+      if (!mountable.has(secret))
         throw admissionForbidden(
           attributes,
-          `${label} ${container.name} with envVar ${env.name} referencing secret.secretName="${secret}" ${messageSuffix}`,
+          `${label} ${container.name} with ${usedBy} referencing secret.secretName="${secret}" ${messageSuffix}`,
         );
     }
-    for (const from of container.envFrom ?? [])
-      if (from.secretRef && !mountable.has(from.secretRef.name))
-        throw admissionForbidden(
-          attributes,
-          `${label} ${container.name} with envFrom referencing secret.secretName="${from.secretRef.name}" ${messageSuffix}`,
-        );
   }
 }
 
@@ -168,19 +182,23 @@ function validateContainerSecrets(
  */
 function validatePodSecrets(attributes: AdmissionAttributes, spec: PodSpec, account: ServiceAccount): void {
   const mountable = mountableSecrets(account);
-  for (const { secret } of spec.volumes ?? [])
+  for (const { secret } of spec.volumes ?? []) {
     if (secret && !mountable.has(secret.secretName))
       throw admissionForbidden(
         attributes,
         `volume with secret.secretName="${secret.secretName}" ${notMountableMessage(account)}`,
       );
+  }
+
   validateContainerSecrets(attributes, "init container", spec.initContainers, account);
   validateContainerSecrets(attributes, "container", spec.containers, account);
+
   const pullable = new Set((account.imagePullSecrets ?? []).map((reference) => reference.name));
-  for (const [i, ref] of (spec.imagePullSecrets ?? []).entries())
+  for (const [i, ref] of (spec.imagePullSecrets ?? []).entries()) {
     if (!pullable.has(ref.name))
       throw admissionForbidden(
         attributes,
         `imagePullSecrets[${i}].name="${ref.name}" is not allowed because service account ${account.metadata.name} does not reference that imagePullSecret`,
       );
+  }
 }

@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../object.js";
 import type { Structural } from "../structural.js";
-import { has, isMap, pathText } from "./values.js";
+import { has, isMap, type JsonMap, pathText } from "./values.js";
 
 /** Fields that every resource has, embedded ones too. Schemas need not name them. */
 const RESOURCE_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata"]);
@@ -13,6 +13,11 @@ interface PruneWalk {
   readonly keepsNulls?: boolean;
 }
 
+const isEmbeddedResource = (schema: Structural | undefined): boolean =>
+  schema?.props["x-kubernetes-embedded-resource"] === true;
+const preservesUnknownFields = (schema: Structural | undefined): boolean =>
+  schema?.props["x-kubernetes-preserve-unknown-fields"] === true;
+
 /**
  * Removes unknown fields and disallowed nulls in place. Returns the paths of the unknown fields, for strict field
  * validation. Source: apiextensions-apiserver pkg/apiserver/schema/pruning, PruneNonNullableNullsWithoutDefaults of
@@ -20,31 +25,24 @@ interface PruneWalk {
  */
 export function prune(object: ApiObject, schema: Structural | undefined): string[] {
   const walk: PruneWalk = { path: [], unknownPaths: [] };
-  pruneValue(object, schema, true, schema?.props["x-kubernetes-preserve-unknown-fields"] === true, walk);
+  pruneResource(object, schema, walk);
   return walk.unknownPaths.sort();
 }
 
 /** Drops unknown fields in place. Unlike `prune`, it keeps nulls. */
 export function dropUnknown(object: ApiObject, schema: Structural): void {
-  pruneValue(object, schema, true, schema.props["x-kubernetes-preserve-unknown-fields"] === true, {
-    path: [],
-    unknownPaths: [],
-    keepsNulls: true,
-  });
+  pruneResource(object, schema, { path: [], unknownPaths: [], keepsNulls: true });
 }
 
 /** Returns the paths of a value's unknown fields. Prunes the value as a side effect. */
 export function unknownFields(value: unknown, schema: Structural): string[] {
   const walk: PruneWalk = { path: [], unknownPaths: [] };
-  const { props } = schema;
-  pruneValue(
-    value,
-    schema,
-    props["x-kubernetes-embedded-resource"] === true,
-    props["x-kubernetes-preserve-unknown-fields"] === true,
-    walk,
-  );
+  pruneValue(value, schema, isEmbeddedResource(schema), preservesUnknownFields(schema), walk);
   return walk.unknownPaths;
+}
+
+function pruneResource(object: ApiObject, schema: Structural | undefined, walk: PruneWalk): void {
+  pruneValue(object, schema, /* isResource */ true, preservesUnknownFields(schema), walk);
 }
 
 /**
@@ -63,45 +61,63 @@ function pruneValue(
   if (Array.isArray(value)) {
     const { items } = schema ?? {};
     if (preservesUnknown && !items) return;
-    const itemsPreserveUnknown = preservesUnknown || items?.props["x-kubernetes-preserve-unknown-fields"] === true;
+    const itemsPreserveUnknown = preservesUnknown || preservesUnknownFields(items);
     for (let i = 0; i < value.length; i++) {
       path.push(i);
-      pruneValue(value[i], items, items?.props["x-kubernetes-embedded-resource"] === true, itemsPreserveUnknown, walk);
+      pruneValue(value[i], items, isEmbeddedResource(items), itemsPreserveUnknown, walk);
       path.pop();
     }
-    return;
+  } else if (isMap(value)) {
+    pruneFields(value, schema, isResource, preservesUnknown, walk);
   }
-  if (!isMap(value)) return;
-  for (const key in value) {
-    // `childSchema` is the field's schema, or `true` if the field has none but must be kept. A field that
-    // `additionalProperties: false` forbids is kept too, so that validation can reject it.
-    const childSchema =
-      schema?.properties.get(key) ?? (schema?.props.additionalProperties === false || schema?.additional);
-    const item = value[key];
-    if (item === undefined) continue;
-    const isDisallowedNull =
-      item === null && typeof childSchema === "object" && !childSchema.props.nullable && !hasDefault(childSchema);
-    if (isDisallowedNull && !walk.keepsNulls) delete value[key];
-    else if (isResource && RESOURCE_FIELDS.has(key)) continue;
-    else if (childSchema) {
-      if (typeof item !== "object" || item === null) continue;
-      // `additionalProperties: true` keeps the key, but the value's own fields are still pruned.
-      const valueSchema = childSchema === true ? undefined : childSchema;
+}
+
+function pruneFields(
+  object: JsonMap,
+  schema: Structural | undefined,
+  isResource: boolean,
+  preservesUnknown: boolean,
+  walk: PruneWalk,
+): void {
+  const { path } = walk;
+  for (const key in object) {
+    const value = object[key];
+    if (value === undefined) continue;
+
+    const fieldSchema = findFieldSchema(schema, key);
+    if (!walk.keepsNulls && isDisallowedNull(value, fieldSchema)) {
+      delete object[key];
+      continue;
+    }
+    if (isResource && RESOURCE_FIELDS.has(key)) continue;
+
+    if (fieldSchema || keepsUndeclaredKeys(schema)) {
+      if (typeof value !== "object") continue;
       path.push(key);
-      pruneValue(
-        item,
-        valueSchema,
-        valueSchema?.props["x-kubernetes-embedded-resource"] === true,
-        valueSchema?.props["x-kubernetes-preserve-unknown-fields"] === true,
-        walk,
-      );
+      pruneValue(value, fieldSchema, isEmbeddedResource(fieldSchema), preservesUnknownFields(fieldSchema), walk);
       path.pop();
     } else if (!preservesUnknown) {
       walk.unknownPaths.push(pathText([...path, key]));
-      delete value[key];
+      delete object[key];
     }
   }
 }
+
+/** Returns a field's schema, from `properties` or else from `additionalProperties`. */
+function findFieldSchema(schema: Structural | undefined, key: string): Structural | undefined {
+  const fieldSchema = schema?.properties.get(key) ?? schema?.additional;
+  return typeof fieldSchema === "object" ? fieldSchema : undefined;
+}
+
+/**
+ * Whether an object keeps keys that have no schema. With `additionalProperties: true`, the key is kept, but its value's
+ * own fields are still pruned. With `false`, the key is kept too, so that validation can reject it.
+ */
+const keepsUndeclaredKeys = (schema: Structural | undefined): boolean =>
+  schema?.additional === true || schema?.props.additionalProperties === false;
+
+const isDisallowedNull = (value: unknown, schema: Structural | undefined): boolean =>
+  value === null && schema !== undefined && !schema.props.nullable && !hasDefault(schema);
 
 export const hasDefault = ({ props }: Structural): boolean =>
   has(props, "default") && props.default !== undefined && props.default !== null;

@@ -13,6 +13,9 @@ export const has = (map: object, key: string): boolean =>
 /** Joins keys and indexes into a path such as `spec.items[0].name`. */
 export function pathText(path: readonly (string | number)[]): string {
   let text = "";
-  for (const part of path) text += typeof part === "number" ? `[${part}]` : text ? `.${part}` : part;
+  for (const part of path) {
+    if (typeof part === "number") text += `[${part}]`;
+    else text += text ? `.${part}` : part;
+  }
   return text;
 }

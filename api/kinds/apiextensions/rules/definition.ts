@@ -17,6 +17,12 @@ import { createSizeLookup, type DeclType, declaredType, isEmbedded, MAX_REQUEST_
 const EXPRESSION_LIMIT = 10_000_000;
 /** The limit for the cost of all expressions together. */
 const TOTAL_LIMIT = 100_000_000;
+/** How many of the most expensive expressions are reported if the total limit is exceeded. */
+const MAX_REPORTED_EXPRESSIONS = 4;
+
+/** The map and list types whose entries can be matched to their old values. Undefined means that no type is set. */
+const CORRELATABLE_MAP_TYPES = [undefined, "granular", "atomic"];
+const CORRELATABLE_LIST_TYPES = ["map"];
 
 export interface RuleOptions {
   /** Errors already found in the schema. Nodes with an error in or below them are skipped. */
@@ -40,8 +46,9 @@ interface CelSchemaContext {
 /** Returns the maximum number of items or entries in one value of this node. */
 function maxElements({ props }: Structural): number {
   const { type, maxItems, maxProperties, additionalProperties } = props;
-  const limit =
-    type === "array" ? maxItems : type === "object" && additionalProperties !== undefined ? maxProperties : 1;
+  const isMap = type === "object" && additionalProperties !== undefined;
+  if (type !== "array" && !isMap) return 1;
+  const limit = isMap ? maxProperties : maxItems;
   return limit === undefined ? Number.POSITIVE_INFINITY : Math.max(0, limit);
 }
 
@@ -61,7 +68,7 @@ function costExceededMessage(description: string, cost: number, limit: number): 
 class RuleValidator {
   readonly errors: FieldError[] = [];
   private totalCost = 0;
-  /** The expressions that cost at least 1% of the total limit. The top four are reported if that limit is exceeded. */
+  /** The expressions that cost at least 1% of the total limit. */
   private readonly expensive: { readonly path: string; readonly cost: number }[] = [];
 
   constructor(
@@ -84,10 +91,9 @@ class RuleValidator {
     if (!this.nodesWithRules.has(node)) return;
     const { props, properties, additional, items } = node;
     const rules = props["x-kubernetes-validations"] ?? [];
-    const needsCelType = rules.length > 0 || context.declared !== undefined;
-    const declared = needsCelType
-      ? (context.declared ?? declaredType(node, context.isRoot || isEmbedded(node)))
-      : undefined;
+    let { declared } = context;
+    if (rules.length > 0) declared ??= declaredType(node, context.isRoot || isEmbedded(node));
+
     const cardinality = multiplyCosts(context.cardinality, maxElements(node));
     /**
      * Returns the children's `uncorrelatablePath`: the inherited one, or this node's path if its list or map type
@@ -98,36 +104,44 @@ class RuleValidator {
       correlatableTypes: readonly (string | undefined)[],
     ): string | undefined => context.uncorrelatablePath ?? (correlatableTypes.includes(type) ? undefined : path);
     const childContext = { isRoot: false, cardinality, uncorrelatablePath: context.uncorrelatablePath };
+
     if (typeof additional === "object")
       this.visit(additional, `${path}.additionalProperties`, { ...childContext, declared: declared?.element });
-    const fieldsUncorrelatablePath = findUncorrelatable(props["x-kubernetes-map-type"], [
-      undefined,
-      "granular",
-      "atomic",
-    ]);
-    for (const [name, property] of properties)
-      if (this.nodesWithRules.has(property))
-        this.visit(property, `${path}.properties[${name}]`, {
-          ...childContext,
-          uncorrelatablePath: fieldsUncorrelatablePath,
-          declared: declared?.fields?.get(escapeName(name) ?? ""),
-        });
+    const fieldsUncorrelatablePath = findUncorrelatable(props["x-kubernetes-map-type"], CORRELATABLE_MAP_TYPES);
+    for (const [name, property] of properties) {
+      if (!this.nodesWithRules.has(property)) continue;
+      this.visit(property, `${path}.properties[${name}]`, {
+        ...childContext,
+        uncorrelatablePath: fieldsUncorrelatablePath,
+        declared: declared?.fields?.get(escapeName(name) ?? ""),
+      });
+    }
     if (items)
       this.visit(items, `${path}.items`, {
         ...childContext,
-        uncorrelatablePath: findUncorrelatable(props["x-kubernetes-list-type"], ["map"]),
+        uncorrelatablePath: findUncorrelatable(props["x-kubernetes-list-type"], CORRELATABLE_LIST_TYPES),
         declared: declared?.element,
       });
-    if (rules.length === 0 || this.hasErrors(path)) return;
+
+    if (rules.length > 0 && !this.hasErrors(path)) this.validateRules(node, path, declared, context);
+  }
+
+  private validateRules(
+    node: Structural,
+    path: string,
+    declared: DeclType | undefined,
+    context: CelSchemaContext,
+  ): void {
     const fieldPath = `${path}.x-kubernetes-validations`;
-    if (declared)
-      for (const [i, compiled] of compileRules(rules, node, declared).entries())
-        this.validateRule(compiled, `${fieldPath}[${i}]`, declared, context);
-    else {
+    if (!declared) {
       const reason =
         "failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
       this.errors.push(internal(fieldPath, `internal error: ${reason}`));
+      return;
     }
+    const rules = node.props["x-kubernetes-validations"] ?? [];
+    for (const [i, compiled] of compileRules(rules, node, declared).entries())
+      this.validateRule(compiled, `${fieldPath}[${i}]`, declared, context);
   }
 
   private validateRule(
@@ -140,21 +154,20 @@ class RuleValidator {
     const sizes = createSizeLookup(declared, this.options.hasNameLengthLimit);
     // If the schema does not limit the number of values, assume as many as fit into one request.
     const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
-    if ("error" in rule) this.errors.push(invalid(`${fieldPath}.rule`, printRule(source), rule.error));
-    else
-      this.addCost(
-        `${fieldPath}.rule`,
-        multiplyCosts(estimateCost(rule.checked, sizes).max, maxValues),
-        "estimated rule cost",
-      );
-    if (message && "error" in message)
+    if ("error" in rule) {
+      this.errors.push(invalid(`${fieldPath}.rule`, printRule(source), rule.error));
+    } else {
+      const cost = multiplyCosts(estimateCost(rule.checked, sizes).max, maxValues);
+      this.addCost(`${fieldPath}.rule`, cost, "estimated rule cost");
+    }
+
+    if (message && "error" in message) {
       this.errors.push(invalid(`${fieldPath}.messageExpression`, printRule(source), message.error));
-    else if (message)
-      this.addCost(
-        `${fieldPath}.messageExpression`,
-        estimateCost(message.checked, sizes).max,
-        "estimated messageExpression cost",
-      );
+    } else if (message) {
+      const cost = estimateCost(message.checked, sizes).max;
+      this.addCost(`${fieldPath}.messageExpression`, cost, "estimated messageExpression cost");
+    }
+
     if (usesOld && uncorrelatablePath !== undefined)
       this.errors.push(
         invalid(
@@ -176,7 +189,7 @@ class RuleValidator {
   /** Checks the total cost, and returns all errors. */
   finish(path: string): FieldError[] {
     if (this.totalCost <= TOTAL_LIMIT) return this.errors;
-    const mostExpensive = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, 4);
+    const mostExpensive = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, MAX_REPORTED_EXPRESSIONS);
     const contributed = "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema";
     this.errors.push(...mostExpensive.map((item) => forbidden(item.path, contributed)));
     const description = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";

@@ -66,17 +66,11 @@ function stringType({ format, maxLength, enum: values }: Structural["props"]): D
       maxElements: maxLength === undefined ? MAX_STRING_BYTES : atLeastZero(maxLength),
       minSize: 2,
     };
-  const enumStrings =
-    maxLength === undefined && values?.length
-      ? values.filter((value): value is string => typeof value === "string")
-      : undefined;
-  return {
-    type: STRING,
-    maxElements: enumStrings
-      ? Math.max(0, ...enumStrings.map((value) => Buffer.byteLength(value)))
-      : maxBytes(maxLength),
-    minSize: 2,
-  };
+  if (maxLength === undefined && values?.length) {
+    const enumSizes = values.map((value) => (typeof value === "string" ? Buffer.byteLength(value) : 0));
+    return { type: STRING, maxElements: Math.max(0, ...enumSizes), minSize: 2 };
+  }
+  return { type: STRING, maxElements: maxBytes(maxLength), minSize: 2 };
 }
 
 function objectType(node: Structural): DeclType {
@@ -106,6 +100,13 @@ export const declaredType = (node: Structural, isResource: boolean): DeclType | 
 const typeOfResource = memoizePerSchema((node: Structural) => buildDeclType(node, true));
 const typeOfValue = memoizePerSchema((node: Structural) => buildDeclType(node, false));
 
+/** Returns the schema's limit for a list or map, or else the number of entries that fit in the largest request. */
+function maxEntries(declaredLimit: number | undefined, minEntryBytes: number): number {
+  if (declaredLimit !== undefined) return atLeastZero(declaredLimit);
+  // Allow two bytes for the brackets or braces.
+  return Math.floor((MAX_REQUEST_BYTES - 2) / minEntryBytes);
+}
+
 function buildDeclType(schema: Structural, isResource: boolean): DeclType | undefined {
   const { props } = schema;
   if (props["x-kubernetes-int-or-string"]) return { type: DYN, maxElements: maxBytes(props.maxLength), minSize: 1 };
@@ -114,12 +115,8 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
     case "array": {
       const element = node.items && declaredType(node.items, isEmbedded(node.items));
       if (!element) return undefined;
-      // Without `maxItems`, the limit is the number of items that fit in the largest request. Allow two bytes for the
-      // brackets, and one for each item's comma.
-      const maxElements =
-        props.maxItems === undefined
-          ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 1))
-          : atLeastZero(props.maxItems);
+      // Each item needs one more byte for its comma.
+      const maxElements = maxEntries(props.maxItems, element.minSize + 1);
       return { type: LIST, element, maxElements, minSize: 2 };
     }
     case "object": {
@@ -127,10 +124,7 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
       const element = declaredType(node.additional, isEmbedded(node.additional));
       if (!element) return undefined;
       // Each entry needs six more bytes: two quotes, a colon, a comma and a two-character key.
-      const maxElements =
-        props.maxProperties === undefined
-          ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 6))
-          : atLeastZero(props.maxProperties);
+      const maxElements = maxEntries(props.maxProperties, element.minSize + 6);
       return { type: MAP, element, maxElements, minSize: 2 };
     }
     case "string":
@@ -148,6 +142,13 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
   }
 }
 
+/** Follows one step of a path, which is a field's name, `@items`, `@values` or `@keys`. */
+function childType(parent: DeclType | undefined, step: string): DeclType | undefined {
+  if (step === "@items" || step === "@values") return parent?.element;
+  if (step === "@keys") return parent?.type.kind === "map" ? MAP_KEY : undefined;
+  return parent?.fields?.get(step);
+}
+
 /**
  * Returns a function that looks up the maximum size of the value at a path. A path starts with the variable's name,
  * which is ignored.
@@ -156,11 +157,7 @@ export const createSizeLookup =
   (declared: DeclType, hasNameLengthLimit = false): Sizes =>
   ([, ...steps]) => {
     let typeAtPath: DeclType | undefined = declared;
-    for (const step of steps) {
-      if (step === "@items" || step === "@values") typeAtPath = typeAtPath?.element;
-      else if (step === "@keys") typeAtPath = typeAtPath?.type.kind === "map" ? MAP_KEY : undefined;
-      else typeAtPath = typeAtPath?.fields?.get(step);
-    }
+    for (const step of steps) typeAtPath = childType(typeAtPath, step);
     return (hasNameLengthLimit ? typeAtPath?.maxNameBytes : undefined) ?? typeAtPath?.maxElements;
   };
 

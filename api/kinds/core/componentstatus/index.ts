@@ -22,9 +22,9 @@ export const componentStatus: Kind<ComponentStatus> = {
       column("Error", "string", "Error of the component conditions"),
     ],
     (component) => {
-      const healthy = (component.conditions ?? []).find((condition) => condition.type === "Healthy");
-      const status = healthy ? (healthy.status === "True" ? "Healthy" : "Unhealthy") : "Unknown";
-      return [status, healthy?.message ?? "", healthy?.error ?? ""];
+      const condition = component.conditions?.find(({ type }) => type === "Healthy");
+      if (!condition) return ["Unknown", "", ""];
+      return [condition.status === "True" ? "Healthy" : "Unhealthy", condition.message ?? "", condition.error ?? ""];
     },
   ),
 };

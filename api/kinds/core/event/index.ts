@@ -44,6 +44,8 @@ const involved =
   (event: Event): string =>
     event.involvedObject?.[field] ?? "";
 
+const sourceComponent = (event: Event): string => event.source?.component || (event.reportingComponent ?? "");
+
 /**
  * Field selectors of Events, the same in both groups. `source` falls back to the reporting controller of events.k8s.io.
  */
@@ -57,31 +59,40 @@ export const EVENT_FIELDS: Kind<Event>["selectable"] = {
   "involvedObject.fieldPath": involved("fieldPath"),
   reason: (event) => event.reason ?? "",
   reportingComponent: (event) => event.reportingComponent ?? "",
-  source: (event) => event.source?.component || (event.reportingComponent ?? ""),
+  source: sourceComponent,
   type: (event) => event.type ?? "",
 };
 
+const firstSeenTime = (event: Event): string | null | undefined => event.firstTimestamp || event.eventTime;
+
+function lastSeenTime(event: Event): string | null | undefined {
+  if (event.series) return event.series.lastObservedTime;
+  return event.lastTimestamp || firstSeenTime(event);
+}
+
+function formatInvolvedObject({ involvedObject }: Event): string {
+  const kind = String(involvedObject?.kind ?? "").toLowerCase();
+  return involvedObject?.name ? `${kind}/${involvedObject.name}` : kind;
+}
+
+function formatSource(event: Event): string {
+  const component = sourceComponent(event);
+  const host = event.source?.host || (event.reportingInstance ?? "");
+  return host ? `${component}, ${host}` : component;
+}
+
 /** Source: pkg/printers/internalversion printEvent. */
 export const eventPrinter = printer<Event>(COLUMNS, (event, ctx) => {
-  const since = (time: string | null | undefined): string => translateTimestampSince(ctx.now, time);
-  const firstSeen = since(event.firstTimestamp || event.eventTime);
-  let lastSeen: string;
-  if (event.series) lastSeen = since(event.series.lastObservedTime);
-  else if (event.lastTimestamp) lastSeen = since(event.lastTimestamp);
-  else lastSeen = firstSeen;
   const count: number = event.series ? (event.series.count ?? 0) : event.count || 1;
-  const kind = String(event.involvedObject?.kind ?? "").toLowerCase();
-  const component = event.source?.component || (event.reportingComponent ?? "");
-  const host = event.source?.host || (event.reportingInstance ?? "");
   return [
-    lastSeen,
+    translateTimestampSince(ctx.now, lastSeenTime(event)),
     event.type ?? "",
     event.reason ?? "",
-    event.involvedObject?.name ? `${kind}/${event.involvedObject.name}` : kind,
+    formatInvolvedObject(event),
     event.involvedObject?.fieldPath ?? "",
-    host ? `${component}, ${host}` : component,
+    formatSource(event),
     String(event.message ?? "").trim(),
-    firstSeen,
+    translateTimestampSince(ctx.now, firstSeenTime(event)),
     count,
     event.metadata.name ?? "",
   ];

@@ -17,6 +17,23 @@ function validateType(type: string, path: string): FieldError[] {
   return errors;
 }
 
+const show = canonicalQuantity;
+
+/** Checks that a `maxLimitRequestRatio` is at least 1, and at most max/min. Returns the error messages. */
+function ratioErrors(ratio: string | undefined, min: string | undefined, max: string | undefined): string[] {
+  if (ratio === undefined) return [];
+  const messages: string[] = [];
+  if (compareQuantity(ratio, "1") < 0) messages.push(`ratio ${show(ratio)} is less than 1`);
+  if (min === undefined || max === undefined) return messages;
+
+  const fitsMilli = [ratio, min, max].every((quantity) => quantityValue(quantity) < MAX_MILLI);
+  const toNumber = fitsMilli ? quantityMilliValue : quantityValue;
+  const maxRatio = toNumber(max) / toNumber(min);
+  const ratioValue = fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio);
+  if (ratioValue > maxRatio) messages.push(`ratio ${show(ratio)} is greater than max/min = ${maxRatio.toFixed(6)}`);
+  return messages;
+}
+
 /** Checks that an item's min, max, defaults and ratio are consistent for one resource. */
 function validateResource(
   name: string,
@@ -29,12 +46,12 @@ function validateResource(
   const request = lists.defaultRequest[name];
   const ratio = lists.maxLimitRequestRatio[name];
   const errors: FieldError[] = [];
-  const show = (quantity: string): string => canonicalQuantity(quantity);
   const exceeds = (a: string | undefined, b: string | undefined): boolean =>
     a !== undefined && b !== undefined && compareQuantity(a, b) > 0;
   const addError = (list: string, value: string, detail: string): void => {
     errors.push(invalid(`${path}.${list}[${name}]`, show(value), detail));
   };
+
   if (exceeds(min, max)) addError("min", min, `min value ${show(min)} is greater than max value ${show(max)}`);
   if (exceeds(min, request))
     addError(
@@ -59,22 +76,11 @@ function validateResource(
     addError("default", min, `min value ${show(min)} is greater than default value ${show(limit)}`);
   if (exceeds(limit, max))
     addError("default", max, `default value ${show(limit)} is greater than max value ${show(max)}`);
-  if (ratio !== undefined && compareQuantity(ratio, "1") < 0)
-    addError("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
-  if (ratio !== undefined && min !== undefined && max !== undefined) {
-    const fitsMilli = [ratio, min, max].every((quantity) => quantityValue(quantity) < MAX_MILLI);
-    const toNumber = fitsMilli ? quantityMilliValue : quantityValue;
-    const maxRatio = toNumber(max) / toNumber(min);
-    const ratioValue = fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio);
-    if (ratioValue > maxRatio)
-      addError("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${maxRatio.toFixed(6)}`);
-  }
-  if (
-    !isOvercommitAllowed(name) &&
-    limit !== undefined &&
-    request !== undefined &&
-    compareQuantity(limit, request) !== 0
-  )
+
+  for (const message of ratioErrors(ratio, min, max)) addError("maxLimitRequestRatio", ratio, message);
+
+  const hasBothDefaults = limit !== undefined && request !== undefined;
+  if (!isOvercommitAllowed(name) && hasBothDefaults && compareQuantity(limit, request) !== 0)
     addError(
       "defaultRequest",
       request,
@@ -104,6 +110,7 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
       errors.push(forbidden(`${path}.${field}`, "may not be specified when `type` is 'Pod'"));
     return {};
   };
+
   const max = readAndValidateList("max");
   const min = readAndValidateList("min");
   const limits = item.type === "Pod" ? forbidForPods("default") : readAndValidateList("default");
@@ -113,6 +120,7 @@ function validateItem(item: LimitRangeItem, path: string): FieldError[] {
       required(`${path}.limits`, "either minimum or maximum storage value is required, but neither was provided"),
     );
   const ratios = readAndValidateList("maxLimitRequestRatio");
+
   const lists = { min, max, default: limits, defaultRequest: requests, maxLimitRequestRatio: ratios };
   return [...errors, ...[...names].sort().flatMap((name) => validateResource(name, lists, path))];
 }

@@ -51,12 +51,16 @@ function formatRoles(object: Node): string {
   return [...result].sort().join(",") || "<none>";
 }
 
-function formatStatus(object: Node): string {
+function formatReadiness(object: Node): string {
   // If a type of condition occurs twice, the last one counts.
   const ready = (object.status?.conditions ?? []).findLast((c: { type?: string }) => c.type === "Ready");
-  const result = [ready ? (ready.status === "True" ? "Ready" : "NotReady") : "Unknown"];
-  if (object.spec?.unschedulable) result.push("SchedulingDisabled");
-  return result.join(",");
+  if (!ready) return "Unknown";
+  return ready.status === "True" ? "Ready" : "NotReady";
+}
+
+function formatStatus(object: Node): string {
+  const readiness = formatReadiness(object);
+  return object.spec?.unschedulable ? `${readiness},SchedulingDisabled` : readiness;
 }
 
 const address = (object: Node, type: string): string =>

@@ -81,20 +81,62 @@ export function validateNode(object: Node): FieldError[] {
   if (swap !== undefined && swap <= 0)
     errors.push(invalid("metadata.nodeSwapStatus.capacity", swap, "must be greater than zero"));
   errors.push(...validateDeclaredFeatures(object.status?.declaredFeatures ?? []));
-  const cidrs = podCIDRsOf(object);
-  for (const [i, cidr] of cidrs.entries()) errors.push(...isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
-  if (cidrs.length > 1) {
-    const invalidIndex = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
-    if (invalidIndex >= 0) {
-      const reason = `invalid CIDR[${invalidIndex}]: <nil> (invalid CIDR address: ${cidrs[invalidIndex]})`;
-      errors.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
-    }
-    const ipv6Count = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
-    const isDualStackPair = cidrs.length === 2 && ipv6Count === 1;
-    if (invalidIndex >= 0 || !isDualStackPair)
-      errors.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
+  return [...errors, ...validatePodCIDRs(podCIDRsOf(object))];
+}
+
+/** Checks that there is at most one valid CIDR for each IP family. */
+function validatePodCIDRs(cidrs: string[]): FieldError[] {
+  const errors = cidrs.flatMap((cidr, i) => isValidCIDRForLegacyField(`spec.podCIDRs[${i}]`, cidr, true));
+  if (cidrs.length <= 1) return errors;
+
+  const invalidIndex = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
+  if (invalidIndex >= 0) {
+    const reason = `invalid CIDR[${invalidIndex}]: <nil> (invalid CIDR address: ${cidrs[invalidIndex]})`;
+    errors.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
+  }
+  const ipv6Count = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
+  const isDualStackPair = cidrs.length === 2 && ipv6Count === 1;
+  if (invalidIndex >= 0 || !isDualStackPair)
+    errors.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
+  return errors;
+}
+
+function validateUniqueAddresses(object: Node): FieldError[] {
+  const errors: FieldError[] = [];
+  const seen = new Set<string>();
+  for (const [i, entry] of (object.status?.addresses ?? []).entries()) {
+    const key = `${entry.type}/${entry.address}`;
+    if (seen.has(key))
+      errors.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
+    seen.add(key);
   }
   return errors;
+}
+
+/**
+ * Checks that the pod CIDRs do not change once they are set. Reports one error if their number changed, or else one
+ * error for each changed CIDR.
+ */
+function validatePodCIDRsUpdate(cidrs: readonly string[], oldCIDRs: readonly string[]): FieldError[] {
+  if (oldCIDRs.length === 0) return [];
+  const changeError = (): FieldError =>
+    forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid');
+  if (oldCIDRs.length !== cidrs.length) return [changeError()];
+  return oldCIDRs.filter((cidr, i) => cidr !== cidrs[i]).map(changeError);
+}
+
+/**
+ * Checks that the provider ID does not change once it is set. The error's wording depends on the Kubernetes version.
+ */
+function validateProviderIDUpdate(id: string | undefined, oldID: string | undefined): FieldError[] {
+  if (!oldID || oldID === id) return [];
+  return [
+    revisedBy(
+      "CorrectedValidationErrors",
+      forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'),
+      () => invalid("spec.providerID", null, `field cannot be ${id ? "modified" : "cleared"} once set`),
+    ),
+  ];
 }
 
 /** Runs the checks shared by node updates and status updates. Status updates have no other checks. */
@@ -104,37 +146,11 @@ export function validateNodeChange(object: Node, old: Node): FieldError[] {
     ...validateNodeAnnotations(object.metadata.annotations ?? {}, validateTaints),
     ...validateAmounts(object),
     ...validateDeclaredFeatures(object.status?.declaredFeatures ?? []),
+    ...validateUniqueAddresses(object),
+    ...validatePodCIDRsUpdate(podCIDRsOf(object), podCIDRsOf(old)),
+    ...validateProviderIDUpdate(object.spec?.providerID, old.spec?.providerID),
+    ...validateTaints(object.spec?.taints ?? []),
   ];
-  const seen = new Set<string>();
-  for (const [i, entry] of (object.status?.addresses ?? []).entries()) {
-    const key = `${entry.type}/${entry.address}`;
-    if (seen.has(key))
-      errors.push(duplicate(`status.addresses[${i}]`, { Type: entry.type ?? "", Address: entry.address ?? "" }));
-    seen.add(key);
-  }
-  const before = podCIDRsOf(old);
-  const after = podCIDRsOf(object);
-  // The pod CIDRs cannot change once they are set. Report one error if their number changed, or else one error for each
-  // changed CIDR.
-  let errorCount = 0;
-  if (before.length > 0)
-    errorCount = before.length !== after.length ? 1 : before.filter((cidr, i) => cidr !== after[i]).length;
-  for (let n = 0; n < errorCount; n++)
-    errors.push(forbidden("spec.podCIDRs", 'node updates may not change podCIDR except from "" to valid'));
-  if (old.spec?.providerID && old.spec.providerID !== object.spec?.providerID)
-    errors.push(
-      revisedBy(
-        "CorrectedValidationErrors",
-        forbidden("spec.providerID", 'node updates may not change providerID except from "" to valid'),
-        () =>
-          invalid(
-            "spec.providerID",
-            null,
-            `field cannot be ${object.spec?.providerID ? "modified" : "cleared"} once set`,
-          ),
-      ),
-    );
-  errors.push(...validateTaints(object.spec?.taints ?? []));
   if ((object.spec?.externalID ?? "") !== (old.spec?.externalID ?? ""))
     errors.push(forbidden("spec.externalID", "may not be updated"));
   return errors;

@@ -23,6 +23,7 @@ function validateSeccompValue(value: string, path: string): FieldError[] {
   return [invalid(path, value, "must be a valid seccomp profile")];
 }
 
+/** The name and type in Go of each field, for decoding errors. */
 const TOLERATION_FIELDS = {
   key: ["Key", "string"],
   operator: ["Operator", "core.TolerationOperator"],
@@ -33,6 +34,7 @@ const TOLERATION_FIELDS = {
 
 function validateTolerationsAnnotation(value: string, path: string, options: PodValidationOptions): FieldError[] {
   const tolerations = readGoStructs<Toleration>(value, "core.Toleration", TOLERATION_FIELDS);
+  // A string is the message of a decoding error.
   if (typeof tolerations === "string") return [invalid(path, TOLERATIONS, tolerations)];
   return validateTolerations(tolerations, `${path}.${TOLERATIONS}`, options);
 }
@@ -60,14 +62,28 @@ export function validatePodAnnotations(
     errors.push(invalid(`${path}[${DELETION_COST}]`, podAnnotations[DELETION_COST], "must be a 32bit integer"));
   if (podAnnotations[SECCOMP_POD] !== undefined)
     errors.push(...validateSeccompValue(podAnnotations[SECCOMP_POD], `${path}.${SECCOMP_POD}`));
-  const keys = Object.keys(podAnnotations).sort();
-  for (const key of keys)
-    if (key.startsWith(SECCOMP_CONTAINER_PREFIX))
-      errors.push(...validateSeccompValue(podAnnotations[key], `${path}.${key}`));
-  let names: Set<string | undefined> | undefined;
+  for (const key of sortedKeysWithPrefix(podAnnotations, SECCOMP_CONTAINER_PREFIX))
+    errors.push(...validateSeccompValue(podAnnotations[key], `${path}.${key}`));
+  return [...errors, ...validateAppArmorAnnotations(podAnnotations, spec, path)];
+}
+
+const sortedKeysWithPrefix = (annotations: NonNullable<PodAnnotations>, prefix: string): string[] =>
+  Object.keys(annotations)
+    .filter((key) => key.startsWith(prefix))
+    .sort();
+
+/** Checks that each AppArmor annotation names an existing container and a valid profile. */
+function validateAppArmorAnnotations(
+  podAnnotations: NonNullable<PodAnnotations>,
+  spec: PodSpec,
+  path: string,
+): FieldError[] {
+  const keys = sortedKeysWithPrefix(podAnnotations, APPARMOR_PREFIX);
+  if (keys.length === 0) return [];
+
+  const errors: FieldError[] = [];
+  const names = new Set(visitContainers(spec, "").map(([container]) => container.name));
   for (const key of keys) {
-    if (!key.startsWith(APPARMOR_PREFIX)) continue;
-    names ??= new Set(visitContainers(spec, "").map(([container]) => container.name));
     const container = key.slice(APPARMOR_PREFIX.length);
     const profile = podAnnotations[key];
     if (!names.has(container)) errors.push(invalid(`${path}[${key}]`, container, "container not found"));
@@ -77,7 +93,14 @@ export function validatePodAnnotations(
   return errors;
 }
 
-/** Source: ValidatePodSpecificAnnotationUpdates: AppArmor and mirror annotations cannot change. */
+/** Returns an error if the key is that of an AppArmor or mirror pod annotation, which cannot change. */
+function forbidIfImmutable(key: string, change: "add" | "remove or update", path: string): FieldError[] {
+  if (key.startsWith(APPARMOR_PREFIX)) return [forbidden(`${path}[${key}]`, `may not ${change} AppArmor annotations`)];
+  if (key === MIRROR_POD) return [forbidden(`${path}[${key}]`, `may not ${change} mirror pod annotation`)];
+  return [];
+}
+
+/** Validates the annotations of an updated pod. Source: ValidatePodSpecificAnnotationUpdates. */
 export function validatePodAnnotationsUpdate(
   annotations: PodAnnotations,
   old: PodAnnotations,
@@ -87,15 +110,11 @@ export function validatePodAnnotationsUpdate(
 ): FieldError[] {
   const errors: FieldError[] = [];
   for (const key of Object.keys(old ?? {}).sort()) {
-    if (annotations?.[key] === old?.[key]) continue;
-    if (key.startsWith(APPARMOR_PREFIX))
-      errors.push(forbidden(`${path}[${key}]`, "may not remove or update AppArmor annotations"));
-    if (key === MIRROR_POD) errors.push(forbidden(`${path}[${key}]`, "may not remove or update mirror pod annotation"));
+    if (annotations?.[key] !== old?.[key]) errors.push(...forbidIfImmutable(key, "remove or update", path));
   }
   for (const key of Object.keys(annotations ?? {}).sort()) {
     if (old && key in old) continue;
-    if (key.startsWith(APPARMOR_PREFIX)) errors.push(forbidden(`${path}[${key}]`, "may not add AppArmor annotations"));
-    if (key === MIRROR_POD) errors.push(forbidden(`${path}[${key}]`, "may not add mirror pod annotation"));
+    errors.push(...forbidIfImmutable(key, "add", path));
   }
   return [...errors, ...validatePodAnnotations(annotations, spec, path, options)];
 }
@@ -154,7 +173,10 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
   return errors;
 }
 
-/** Checks that each container's AppArmor annotation agrees with its own profile, or else the pod's. Source: validateAppArmorAnnotationsAndFieldsMatchOnCreate. */
+/**
+ * Checks that each container's AppArmor annotation agrees with its own profile, or else the pod's. Source:
+ * validateAppArmorAnnotationsAndFieldsMatchOnCreate.
+ */
 export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec, path: string): FieldError[] {
   if (!annotations || spec.os?.name === "windows") return [];
   const errors: FieldError[] = [];

@@ -53,46 +53,67 @@ const sameSource = (a: TypedObjectReference, b: TypedObjectReference): boolean =
   (a.kind ?? "") === (b.kind ?? "") &&
   (a.name ?? "") === (b.name ?? "");
 
+function validateAccessModes(modes: readonly string[], path: string): FieldError[] {
+  const errors = modes
+    .filter((mode) => !ACCESS_MODES.includes(mode))
+    .map((mode) => notSupported(path, mode, ACCESS_MODES));
+  const hasOtherMode = modes.some((mode) => mode !== "ReadWriteOncePod" && ACCESS_MODES.includes(mode));
+  if (modes.includes("ReadWriteOncePod") && hasOtherMode)
+    errors.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
+  return errors;
+}
+
+function validateStorageRequest(spec: Partial<PersistentVolumeClaimSpec>, path: string): FieldError[] {
+  const storage = spec.resources?.requests?.storage;
+  const fieldPath = `${path}.resources[storage]`;
+  if (storage === undefined) return [required(fieldPath)];
+  const quantity = String(storage);
+  if (compareQuantity(quantity, "0") <= 0)
+    return [invalid(fieldPath, canonicalQuantity(quantity), "must be greater than zero")];
+  return validateAmount("storage", quantity, fieldPath);
+}
+
+function validateDataSources(
+  { dataSource, dataSourceRef }: Partial<PersistentVolumeClaimSpec>,
+  path: string,
+  options: ClaimOptions,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  if (dataSource)
+    errors.push(
+      ...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.allowAnyGroup),
+    );
+  if (dataSourceRef) errors.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.allowAnyGroup));
+
+  // Upstream's error has a field.Path as the value, which prints as an empty object.
+  if (dataSource && dataSourceRef?.namespace)
+    errors.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));
+  else if (dataSource && dataSourceRef && !sameSource(dataSource, dataSourceRef))
+    errors.push(invalid(path, {}, "must match dataSourceRef"));
+  return errors;
+}
+
 export function validateClaimSpec(
   spec: Partial<PersistentVolumeClaimSpec>,
   path: string,
   options = STRICT,
 ): FieldError[] {
   const modes = spec.accessModes ?? [];
-  const errors: FieldError[] =
-    modes.length > 0 ? [] : [required(`${path}.accessModes`, "at least 1 access mode is required")];
-  errors.push(
+  const errors = [
+    ...(modes.length > 0 ? [] : [required(`${path}.accessModes`, "at least 1 access mode is required")]),
     ...validateLabelSelector(
       spec.selector as LabelSelector,
       { allowInvalidLabelValueInSelector: options.allowAnyLabelValue },
       `${path}.selector`,
     ),
-  );
-  for (const mode of modes)
-    if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(`${path}.accessModes`, mode, ACCESS_MODES));
-  if (modes.includes("ReadWriteOncePod") && modes.some((m) => m !== "ReadWriteOncePod" && ACCESS_MODES.includes(m)))
-    errors.push(forbidden(`${path}.accessModes`, "may not use ReadWriteOncePod with other access modes"));
-  const storage = spec.resources?.requests?.storage;
-  const fieldPath = `${path}.resources[storage]`;
-  if (storage === undefined) errors.push(required(fieldPath));
-  else if (compareQuantity(String(storage), "0") <= 0)
-    errors.push(invalid(fieldPath, canonicalQuantity(String(storage)), "must be greater than zero"));
-  else errors.push(...validateAmount("storage", String(storage), fieldPath));
+    ...validateAccessModes(modes, `${path}.accessModes`),
+    ...validateStorageRequest(spec, path),
+  ];
   if (spec.storageClassName)
     errors.push(...validateDNS1123Subdomain(spec.storageClassName, `${path}.storageClassName`));
   if (spec.volumeMode !== undefined && !VOLUME_MODES.includes(spec.volumeMode))
     errors.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));
-  const { dataSource, dataSourceRef } = spec;
-  if (dataSource)
-    errors.push(
-      ...validateReference({ ...dataSource, namespace: undefined }, `${path}.dataSource`, options.allowAnyGroup),
-    );
-  if (dataSourceRef) errors.push(...validateReference(dataSourceRef, `${path}.dataSourceRef`, options.allowAnyGroup));
-  // Upstream's error has a field.Path as the value, which prints as an empty object.
-  if (dataSource && dataSourceRef?.namespace)
-    errors.push(invalid(path, {}, "may not be specified when dataSourceRef.namespace is specified"));
-  else if (dataSource && dataSourceRef && !sameSource(dataSource, dataSourceRef))
-    errors.push(invalid(path, {}, "must match dataSourceRef"));
+  errors.push(...validateDataSources(spec, path, options));
   if (spec.volumeAttributesClassName)
     errors.push(...validateDNS1123Subdomain(spec.volumeAttributesClassName, `${path}.volumeAttributesClassName`));
   return errors;

@@ -1,7 +1,9 @@
 /**
- * Prepares and validates updates to `pods/ephemeralcontainers` and `pods/resize`. Neither has `resetFields`, because
- * upstream's storage does not use the filter that its strategies define. So a field manager owns, and can conflict on,
- * every field that it sends. Source: pkg/registry/core/pod strategy.go, pkg/apis/core/validation.
+ * Prepares and validates updates to `pods/ephemeralcontainers` and `pods/resize`.
+ *
+ * Neither subresource sets `resetFields`, which would exclude the fields that it ignores from field ownership.
+ * Upstream's strategies define such a filter, but its storage does not use it. A field manager therefore owns, and can
+ * conflict on, every field that it sends. Source: pkg/registry/core/pod strategy.go, pkg/apis/core/validation.
  */
 import { EMPTY_PATH, type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { PrepareContext, ViewSubresource } from "../../kind.js";
@@ -77,7 +79,7 @@ function applyResize(
     const requested = next?.[i];
     return {
       ...rest,
-      ...(requested?.resources ? { resources: requested.resources } : { resources: {} }),
+      resources: requested?.resources ?? {},
       ...(requested?.resizePolicy ? { resizePolicy: requested.resizePolicy } : {}),
     } as Container;
   });
@@ -100,6 +102,7 @@ function prepareResize(object: Pod, old: Pod, { release: { features } }: Prepare
     object.status = old.status;
     resetMetadataForStatus(object, old);
   }
+
   if (!features.PodLevelResourcesFixDefaulting) return;
   if (stored.resources) object.spec.resources ??= stored.resources;
   defaultPodLevelResources(object.spec, features);
@@ -150,18 +153,65 @@ function validateSameContainers(pod: Pod, old: Pod): FieldError[] {
   });
 }
 
+const hasRequestsOrLimits = (resources: ResourceRequirements | undefined): boolean =>
+  Object.keys(resources?.requests ?? {}).length > 0 || Object.keys(resources?.limits ?? {}).length > 0;
+
 function validatePodLevelResize(pod: Pod, old: Pod): FieldError[] {
   const next = pod.spec.resources;
   const before = old.spec.resources;
   if (before && !next) return [forbidden("spec.resources", "pod-level resources cannot be removed")];
   const errors: FieldError[] = [];
-  for (const field of ["requests", "limits"] as const)
+  for (const field of ["requests", "limits"] as const) {
     if (before && removesResource(next?.[field], before[field]))
       errors.push(forbidden(`spec.resources.${field}`, `pod-level resource ${field} cannot be removed`));
+  }
+
   const reverted = { ...revertResize(next, before), claims: next?.claims };
-  const isRevertedEmpty = Object.keys(reverted.limits ?? {}).length + Object.keys(reverted.requests ?? {}).length === 0;
-  if (!internalEqual("*ResourceRequirements", before === undefined && isRevertedEmpty ? undefined : reverted, before))
+  // If the pod had no pod-level resources, an empty result counts as unset.
+  const isUnset = before === undefined && !hasRequestsOrLimits(reverted);
+  if (!internalEqual("*ResourceRequirements", isUnset ? undefined : reverted, before))
     errors.push(forbidden("spec", "only cpu and memory resources are mutable at pod-level"));
+  return errors;
+}
+
+function validateNoResourceRemoved(pod: Pod, old: Pod, field: "initContainers" | "containers"): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const [i, before] of (old.spec[field] ?? []).entries()) {
+    const next = pod.spec[field]?.[i]?.resources;
+    for (const list of ["requests", "limits"] as const) {
+      if (removesResource(next?.[list], before.resources?.[list]))
+        errors.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
+    }
+  }
+  return errors;
+}
+
+function validateContainerResizes(pod: Pod, old: Pod, features: Features): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const [i, container] of (pod.spec.containers ?? []).entries()) {
+    const before = old.spec.containers[i];
+    if (!isOnlyResized(container, before, features))
+      errors.push(forbidden("spec", "only cpu and memory resources are mutable"));
+  }
+  return errors;
+}
+
+function validateInitContainerResizes(pod: Pod, old: Pod, features: Features): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const [i, container] of (pod.spec.initContainers ?? []).entries()) {
+    const before = old.spec.initContainers?.[i];
+    const itemPath = `spec.initContainers[${i}]`;
+    if (!isOnlyResized(container, before, features))
+      errors.push(forbidden(itemPath, "only cpu and memory resources for init or sidecar containers are mutable"));
+
+    if (isSidecar(container) || internalEqual("Container", container, before)) continue;
+    for (const policy of container.resizePolicy ?? []) {
+      if (policy.restartPolicy === "RestartContainer")
+        errors.push(
+          forbidden(itemPath, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized"),
+        );
+    }
+  }
   return errors;
 }
 
@@ -169,6 +219,7 @@ function validateResize(pod: Pod, old: Pod, release: Release): FieldError[] {
   const { features } = release;
   if (MIRROR_POD in (old.metadata.annotations ?? {})) return [forbidden(EMPTY_PATH, "static pods cannot be resized")];
   if (old.spec.os?.name === "windows") return [forbidden(EMPTY_PATH, "windows pods cannot be resized")];
+
   const errors = [
     ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
     ...validatePodAgain(pod, podValidationOptions(release, true, old.spec, old.metadata)),
@@ -179,39 +230,19 @@ function validateResize(pod: Pod, old: Pod, release: Release): FieldError[] {
   const runningContainer = (old.status?.containerStatuses ?? []).find((status) => status.state?.running);
   if (runningContainer && !runningContainer.resources)
     errors.push(forbidden("spec", "Pod running on node without support for resize"));
-  const hasPodResources = (spec: PodSpec): boolean =>
-    Object.keys(spec.resources?.requests ?? {}).length + Object.keys(spec.resources?.limits ?? {}).length > 0;
-  if (hasPodResources(old.spec) || hasPodResources(pod.spec)) errors.push(...validatePodLevelResize(pod, old));
+  if (hasRequestsOrLimits(old.spec.resources) || hasRequestsOrLimits(pod.spec.resources))
+    errors.push(...validatePodLevelResize(pod, old));
+
+  // The remaining checks pair old and new containers by position.
   const orderErrors = validateSameContainers(pod, old);
   if (orderErrors.length > 0) return [...errors, ...orderErrors];
-  for (const field of ["initContainers", "containers"] as const)
-    for (const [i, before] of (old.spec[field] ?? []).entries()) {
-      const next = pod.spec[field]?.[i]?.resources;
-      for (const list of ["requests", "limits"] as const)
-        if (removesResource(next?.[list], before.resources?.[list]))
-          errors.push(forbidden(`spec.${field}[${i}].resources.${list}`, `resource ${list} cannot be removed`));
-    }
-  for (const [i, container] of (pod.spec.containers ?? []).entries()) {
-    const before = old.spec.containers[i];
-    if (!isOnlyResized(container, before, features))
-      errors.push(forbidden("spec", "only cpu and memory resources are mutable"));
-  }
-  for (const [i, container] of (pod.spec.initContainers ?? []).entries()) {
-    const before = old.spec.initContainers?.[i];
-    const itemPath = `spec.initContainers[${i}]`;
-    if (!isOnlyResized(container, before, features))
-      errors.push(forbidden(itemPath, "only cpu and memory resources for init or sidecar containers are mutable"));
-    if (!isSidecar(container) && !internalEqual("Container", container, before))
-      for (const policy of container.resizePolicy ?? [])
-        if (policy.restartPolicy === "RestartContainer")
-          errors.push(
-            forbidden(
-              itemPath,
-              "non-sidecar init containers with a resize policy of RestartContainer cannot be resized",
-            ),
-          );
-  }
-  return errors;
+  return [
+    ...errors,
+    ...validateNoResourceRemoved(pod, old, "initContainers"),
+    ...validateNoResourceRemoved(pod, old, "containers"),
+    ...validateContainerResizes(pod, old, features),
+    ...validateInitContainerResizes(pod, old, features),
+  ];
 }
 
 export const resizeView: ViewSubresource<Pod> = {

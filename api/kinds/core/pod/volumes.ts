@@ -3,11 +3,15 @@ import { duplicate, type FieldError, forbidden, invalid, quote, required } from 
 import { isDNS1123Label, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type {
+  ConfigMapProjection,
   DownwardAPIVolumeFile,
   EphemeralVolumeSource,
   KeyToPath,
   ProjectedVolumeSource,
+  SecretProjection,
+  ServiceAccountTokenProjection,
   Volume,
+  VolumeProjection,
 } from "../../schema/api/core.v1.js";
 import { validateRequired } from "../../validation/core.js";
 import { validateTemplateObjectMeta } from "../../validation/metadata.js";
@@ -54,67 +58,112 @@ function validateDownwardFile(file: DownwardAPIVolumeFile, path: string): FieldE
   return [...errors, ...validateMode(file.mode, `${path}.mode`)];
 }
 
+/**
+ * Records that a source of a projected volume writes `file`. Returns an error that shows `badValue` if the file is
+ * already taken.
+ */
+type ProjectedPathReserver = (file: string, badValue?: string) => FieldError[];
+
+const PROJECTION_FIELDS = [
+  "secret",
+  "configMap",
+  "downwardAPI",
+  "serviceAccountToken",
+  "clusterTrustBundle",
+  "podCertificate",
+] as const;
+
+function validateKeyProjection(
+  { name, items }: SecretProjection | ConfigMapProjection,
+  path: string,
+  reservePath: ProjectedPathReserver,
+): FieldError[] {
+  const errors = name ? [] : [required(`${path}.name`)];
+  for (const [i, item] of (items ?? []).entries()) {
+    errors.push(...validateKeyToPath(item, `${path}.items[${i}]`));
+    if (item.path) errors.push(...reservePath(item.path, name ?? ""));
+  }
+  return errors;
+}
+
+function validateDownwardProjection(
+  files: readonly DownwardAPIVolumeFile[],
+  path: string,
+  reservePath: ProjectedPathReserver,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const file of files) {
+    errors.push(...validateDownwardFile(file, path));
+    if (file.path) errors.push(...reservePath(file.path));
+  }
+  return errors;
+}
+
+function validateTokenProjection(
+  token: ServiceAccountTokenProjection,
+  path: string,
+  volumePath: string,
+  options: PodValidationOptions,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  const seconds = token.expirationSeconds ?? 0;
+  const field = `${path}.expirationSeconds`;
+  if (seconds < 600) errors.push(invalid(field, seconds, "may not specify a duration less than 10 minutes"));
+  if (seconds > 2 ** 32) errors.push(invalid(field, seconds, "may not specify a duration larger than 2^32 seconds"));
+
+  // Upstream's error has the volume's path here, not the source's.
+  if (!token.path) errors.push(required(`${volumePath}.path`));
+  else if (!options.allowNonLocalProjectedTokenPath)
+    errors.push(...validateLocalNonReservedPath(token.path, `${volumePath}.path`));
+  return errors;
+}
+
+/** Validates one entry of a projected volume's `sources`. */
+function validateProjection(
+  source: VolumeProjection,
+  path: string,
+  volumePath: string,
+  reservePath: ProjectedPathReserver,
+  options: PodValidationOptions,
+): FieldError[] {
+  const {
+    secret,
+    configMap,
+    downwardAPI,
+    serviceAccountToken: token,
+    clusterTrustBundle: bundle,
+    podCertificate,
+  } = source;
+  const errors = [
+    ...(secret ? validateKeyProjection(secret, `${path}.secret`, reservePath) : []),
+    ...(configMap ? validateKeyProjection(configMap, `${path}.configMap`, reservePath) : []),
+    ...validateDownwardProjection(downwardAPI?.items ?? [], `${path}.downwardAPI`, reservePath),
+    ...(token ? validateTokenProjection(token, `${path}.serviceAccountToken`, volumePath, options) : []),
+    ...(bundle ? validateTrustBundleProjection(bundle, `${path}.clusterTrustBundle`, reservePath) : []),
+    ...(podCertificate ? validatePodCertificateProjection(podCertificate, `${path}.podCertificate`, reservePath) : []),
+  ];
+  const sourceCount = PROJECTION_FIELDS.filter((field) => source[field]).length;
+  if (sourceCount > 1) errors.push(forbidden(path, "may not specify more than 1 volume type per source"));
+  return errors;
+}
+
 /** Validates a projected volume, whose sources must write distinct files. */
 function validateProjected(
   projected: ProjectedVolumeSource,
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const errors = validateMode(projected.defaultMode, `${path}.defaultMode`);
   const paths = new Set<string>();
   const reservePath = (file: string, badValue = file): FieldError[] => {
     if (paths.has(file)) return [invalid(path, badValue, "conflicting duplicate paths")];
     paths.add(file);
     return [];
   };
-  for (const [i, source] of (projected.sources ?? []).entries()) {
-    const itemPath = `${path}.sources[${i}]`;
-    let sourceCount = 0;
-    for (const field of ["secret", "configMap"] as const) {
-      const reference = source[field];
-      if (!reference) continue;
-      sourceCount++;
-      if (!reference.name) errors.push(required(`${itemPath}.${field}.name`));
-      for (const [j, item] of (reference.items ?? []).entries()) {
-        errors.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
-        if (item.path) errors.push(...reservePath(item.path, reference.name ?? ""));
-      }
-    }
-    if (source.downwardAPI) {
-      sourceCount++;
-      for (const file of source.downwardAPI.items ?? []) {
-        errors.push(...validateDownwardFile(file, `${itemPath}.downwardAPI`));
-        if (file.path) errors.push(...reservePath(file.path));
-      }
-    }
-    const token = source.serviceAccountToken;
-    if (token) {
-      sourceCount++;
-      const seconds = token.expirationSeconds ?? 0;
-      const field = `${itemPath}.serviceAccountToken.expirationSeconds`;
-      if (seconds < 600) errors.push(invalid(field, seconds, "may not specify a duration less than 10 minutes"));
-      if (seconds > 2 ** 32)
-        errors.push(invalid(field, seconds, "may not specify a duration larger than 2^32 seconds"));
-      // Upstream's error has the volume's path here, not the source's.
-      if (!token.path) errors.push(required(`${path}.path`));
-      else if (!options.allowNonLocalProjectedTokenPath)
-        errors.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
-    }
-    if (source.clusterTrustBundle) {
-      sourceCount++;
-      errors.push(
-        ...validateTrustBundleProjection(source.clusterTrustBundle, `${itemPath}.clusterTrustBundle`, reservePath),
-      );
-    }
-    if (source.podCertificate) {
-      sourceCount++;
-      errors.push(
-        ...validatePodCertificateProjection(source.podCertificate, `${itemPath}.podCertificate`, reservePath),
-      );
-    }
-    if (sourceCount > 1) errors.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
-  }
-  return errors;
+  const modeErrors = validateMode(projected.defaultMode, `${path}.defaultMode`);
+  const sourceErrors = (projected.sources ?? []).flatMap((source, i) =>
+    validateProjection(source, `${path}.sources[${i}]`, path, reservePath, options),
+  );
+  return [...modeErrors, ...sourceErrors];
 }
 
 function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldError[] {
@@ -218,7 +267,7 @@ const SOURCE_INDEXES: ReadonlyMap<string, number> = new Map(SOURCES.map(([field]
  * Returns the rules for the sources that are set on a volume, in the order of `SOURCES`. A valid volume has exactly one
  * source.
  */
-function sourceRulesOf(volume: Volume): (typeof SOURCES)[number][] {
+function sourceRulesOf(volume: Volume): SourceRule[] {
   const indexes: number[] = [];
   for (const field in volume) {
     const index = SOURCE_INDEXES.get(field);
@@ -227,33 +276,43 @@ function sourceRulesOf(volume: Volume): (typeof SOURCES)[number][] {
   return indexes.sort((a, b) => a - b).map((index) => SOURCES[index]);
 }
 
-function validateSource(volume: Volume, path: string, podName: string, options: PodValidationOptions): FieldError[] {
-  const errors: FieldError[] = [];
-  let sourceCount = 0;
+function validateIscsiNameLength(volume: Volume, path: string): FieldError[] {
   const name = volume.name ?? "";
-  for (const [field, check, sourcePath = field, forbiddenAt = sourcePath] of sourceRulesOf(volume)) {
-    if (sourceCount > 0) errors.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
-    else errors.push(...check(volume, `${path}.${sourcePath}`, options));
-    if (
-      field === "iscsi" &&
-      volume.iscsi?.initiatorName !== undefined &&
-      `${name}:${volume.iscsi.targetPortal ?? ""}`.length > 64
-    )
-      errors.push(
-        invalid(
-          `${path}.name`,
-          name,
-          "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.",
-        ),
-      );
-    if (field === "ephemeral" && sourceCount === 0 && podName && name) {
-      const claimName = `${podName}-${name}`;
-      for (const text of nameIsDNSSubdomain(claimName, false))
-        errors.push(invalid(`${path}.name`, name, `PVC name ${quote(claimName)}: ${text}`));
+  if (volume.iscsi?.initiatorName === undefined || `${name}:${volume.iscsi.targetPortal ?? ""}`.length <= 64) return [];
+  return [
+    invalid(
+      `${path}.name`,
+      name,
+      "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.",
+    ),
+  ];
+}
+
+/** Validates the name of the claim that will be created for an ephemeral volume. */
+function validateEphemeralClaimName({ name }: Volume, podName: string, path: string): FieldError[] {
+  if (!podName || !name) return [];
+  const claimName = `${podName}-${name}`;
+  return nameIsDNSSubdomain(claimName, false).map((text) =>
+    invalid(`${path}.name`, name, `PVC name ${quote(claimName)}: ${text}`),
+  );
+}
+
+function validateSource(volume: Volume, path: string, podName: string, options: PodValidationOptions): FieldError[] {
+  const rules = sourceRulesOf(volume);
+  if (rules.length === 0) return [required(path, "must specify a volume type")];
+
+  const errors: FieldError[] = [];
+  for (const rule of rules) {
+    const [field, check, sourcePath = field, forbiddenAt = sourcePath] = rule;
+    if (rule === rules[0]) {
+      errors.push(...check(volume, `${path}.${sourcePath}`, options));
+      if (field === "ephemeral") errors.push(...validateEphemeralClaimName(volume, podName, path));
+    } else {
+      errors.push(forbidden(`${path}.${forbiddenAt}`, MORE_THAN_ONE));
     }
-    sourceCount++;
+    if (field === "iscsi") errors.push(...validateIscsiNameLength(volume, path));
   }
-  return sourceCount === 0 ? [required(path, "must specify a volume type")] : errors;
+  return errors;
 }
 
 /**
@@ -281,6 +340,7 @@ export function validateVolumes(
     if (validVolumes.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
     if (errors.length === 0) validVolumes.set(name, volume);
     else allErrors.push(...errors);
+
     const claimName = volume.persistentVolumeClaim?.claimName ?? "";
     if (volume.persistentVolumeClaim && ephemeralClaimNames.has(claimName))
       allErrors.push(

@@ -4,7 +4,15 @@ import { warningsForIP } from "../../../machinery/ip.js";
 import { isDNS1123Label } from "../../../machinery/names.js";
 import { canonicalQuantity } from "../../../machinery/quantity.js";
 import type { ObjectMeta } from "../../object.js";
-import type { Container, EnvVar, Pod, PodAffinity, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
+import type {
+  Container,
+  EnvVar,
+  Pod,
+  PodAffinity,
+  PodSpec,
+  PodTemplateSpec,
+  Volume,
+} from "../../schema/api/core.v1.js";
 import { deprecatedNodeLabel, warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation, SECCOMP_CONTAINER_PREFIX, SECCOMP_POD } from "./annotations.js";
 import { internalEqual } from "./internal.js";
@@ -30,6 +38,9 @@ const DEPRECATED_VOLUMES = [
   ["quobyte", "quobyte", "deprecated in v1.22, non-functional in v1.25+"],
   ["glusterfs", "glusterfs", "deprecated in v1.25, non-functional in v1.26+"],
 ] as const;
+
+/** The container resources that are measured in bytes. */
+const BYTE_RESOURCES = ["memory", "ephemeral-storage"];
 
 const fractionalByteWarning = (path: string, value: string): string =>
   `${path}: fractional byte value ${quote(canonicalQuantity(value))} is invalid, must be an integer`;
@@ -70,6 +81,7 @@ function schedulingWarnings(spec: PodSpec, path: string): string[] {
     const message = deprecatedNodeLabel(key);
     if (message) result.push(`${path}.nodeSelector[${key}]: ${message}`);
   }
+
   const affinity = spec.affinity?.nodeAffinity;
   const fieldPath = `${path}.affinity.nodeAffinity`;
   for (const [i, term] of (affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []).entries())
@@ -87,6 +99,7 @@ function schedulingWarnings(spec: PodSpec, path: string): string[] {
         true,
       ),
     );
+
   for (const [i, constraint] of (spec.topologySpreadConstraints ?? []).entries()) {
     const message = deprecatedNodeLabel(constraint.topologyKey);
     if (message)
@@ -130,6 +143,12 @@ function warnDuplicates<T>(
   });
 }
 
+/** Whether a variable's value contains its own earlier value and something more. */
+function extendsEarlierValue({ name, value, valueFrom }: EnvVar): boolean {
+  const reference = `$(${name ?? ""})`;
+  return !valueFrom && value !== reference && Boolean(value?.includes(reference));
+}
+
 /**
  * Warns about environment variables that are defined again. Extending the earlier value, as in `$(PATH):/bin`, is
  * accepted.
@@ -137,15 +156,31 @@ function warnDuplicates<T>(
 function hiddenVariableWarnings(env: readonly EnvVar[], fieldPath: string): string[] {
   const result: string[] = [];
   const names = new Set<string>();
-  for (const [i, { name: rawName, value, valueFrom }] of env.entries()) {
-    const name = rawName ?? "";
-    if (names.has(name) && (valueFrom || value === `$(${name})` || !value?.includes(`$(${name})`)))
+  for (const [i, variable] of env.entries()) {
+    const name = variable.name ?? "";
+    if (names.has(name) && !extendsEarlierValue(variable))
       result.push(
         `${fieldPath}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`,
       );
     names.add(name);
   }
   return result;
+}
+
+/** Whether the container gets its AppArmor profile from an annotation, which differs from the pod's profile. */
+function reliesOnAppArmorAnnotation(container: Container, spec: PodSpec, meta: ObjectMeta): boolean {
+  const annotation = meta.annotations?.[APPARMOR_PREFIX + container.name];
+  if (annotation === undefined || container.securityContext?.appArmorProfile) return false;
+  const podProfile = spec.securityContext?.appArmorProfile;
+  return !podProfile || !internalEqual("*AppArmorProfile", podProfile, appArmorFromAnnotation(annotation));
+}
+
+function containerResourceWarnings({ resources }: Container, path: string): string[] {
+  if (!resources?.limits && !resources?.requests) return [];
+  return BYTE_RESOURCES.flatMap((name) => [
+    ...fractionalByteWarningsIn(resources.limits as Record<string, string>, [name], `${path}.resources.limits`),
+    ...fractionalByteWarningsIn(resources.requests as Record<string, string>, [name], `${path}.resources.requests`),
+  ]);
 }
 
 function containerWarnings(
@@ -156,8 +191,6 @@ function containerWarnings(
   isTemplate: boolean,
 ): string[] {
   const result: string[] = [];
-  const podProfile = spec.securityContext?.appArmorProfile;
-  const byteResources = ["memory", "ephemeral-storage"];
   const mayHaveWarnings = (container: Container): unknown =>
     meta.annotations || container.env || container.resources?.limits || container.resources?.requests;
   for (const [container, fieldPath] of visitContainers(spec, path, mayHaveWarnings)) {
@@ -166,51 +199,53 @@ function containerWarnings(
       result.push(
         `${metaPath}.annotations[${seccompKey}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
       );
-    const appArmorAnnotation = meta.annotations?.[APPARMOR_PREFIX + container.name];
-    if (isTemplate && !container.securityContext?.appArmorProfile && appArmorAnnotation !== undefined)
-      if (!podProfile || !internalEqual("*AppArmorProfile", podProfile, appArmorFromAnnotation(appArmorAnnotation)))
-        result.push(
-          `${metaPath}.annotations[${APPARMOR_PREFIX + container.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`,
-        );
-    if (container.resources?.limits || container.resources?.requests)
-      for (const name of byteResources)
-        result.push(
-          ...fractionalByteWarningsIn(
-            container.resources.limits as Record<string, string>,
-            [name],
-            `${fieldPath}.resources.limits`,
-          ),
-          ...fractionalByteWarningsIn(
-            container.resources.requests as Record<string, string>,
-            [name],
-            `${fieldPath}.resources.requests`,
-          ),
-        );
+    if (isTemplate && reliesOnAppArmorAnnotation(container, spec, meta))
+      result.push(
+        `${metaPath}.annotations[${APPARMOR_PREFIX + container.name}]: deprecated since v1.30; use the "appArmorProfile" field instead`,
+      );
+    result.push(...containerResourceWarnings(container, fieldPath));
     if (container.env) result.push(...hiddenVariableWarnings(container.env, fieldPath));
   }
   return result;
 }
+
+function volumeWarnings(volume: Volume, path: string): string[] {
+  const result: string[] = [];
+  for (const [field, name, message] of DEPRECATED_VOLUMES) {
+    if (volume[field]) result.push(`${path}.${name}: ${message}`);
+  }
+  if (volume.ephemeral)
+    result.push(
+      ...claimSpecWarnings(volume.ephemeral.volumeClaimTemplate?.spec, `${path}.ephemeral.volumeClaimTemplate.spec`),
+    );
+  for (const field of ["cephfs", "rbd"] as const) {
+    if (volume[field]) result.push(`${path}.${field}: deprecated in v1.28, non-functional in v1.31+`);
+  }
+  return result;
+}
+
+const pullSecretWarnings = (spec: PodSpec, path: string): string[] => [
+  ...warnDuplicates(
+    spec.imagePullSecrets,
+    (reference) => reference.name ?? "",
+    (i, name) => `${path}.imagePullSecrets[${i}].name: duplicate name ${quote(name)}`,
+  ),
+  ...(spec.imagePullSecrets ?? []).flatMap((reference, i) =>
+    reference.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`],
+  ),
+];
 
 /** Returns a pod spec's warnings. `root` is the template's path with a trailing dot, or "" for a pod. */
 function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
   const path = `${root}spec`;
   const metaPath = `${root}metadata`;
   const result = schedulingWarnings(spec, path);
-  for (const [key, message] of DEPRECATED_ANNOTATIONS)
+  for (const [key, message] of DEPRECATED_ANNOTATIONS) {
     if (meta.annotations?.[key] !== undefined) result.push(`${metaPath}.annotations[${key}]: ${message}`);
-  for (const [i, volume] of (spec.volumes ?? []).entries()) {
-    for (const [field, name, message] of DEPRECATED_VOLUMES)
-      if (volume[field]) result.push(`${path}.volumes[${i}].${name}: ${message}`);
-    if (volume.ephemeral)
-      result.push(
-        ...claimSpecWarnings(
-          volume.ephemeral.volumeClaimTemplate?.spec,
-          `${path}.volumes[${i}].ephemeral.volumeClaimTemplate.spec`,
-        ),
-      );
-    for (const field of ["cephfs", "rbd"] as const)
-      if (volume[field]) result.push(`${path}.volumes[${i}].${field}: deprecated in v1.28, non-functional in v1.31+`);
   }
+
+  for (const [i, volume] of (spec.volumes ?? []).entries())
+    result.push(...volumeWarnings(volume, `${path}.volumes[${i}]`));
   result.push(
     ...overlappingPathWarnings(spec.volumes),
     ...warnDuplicates(
@@ -218,20 +253,10 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
       (alias) => alias.ip ?? "",
       (i, ip) => `${path}.hostAliases[${i}].ip: duplicate ip ${quote(ip)}`,
     ),
-    ...warnDuplicates(
-      spec.imagePullSecrets,
-      (reference) => reference.name ?? "",
-      (i, name) => `${path}.imagePullSecrets[${i}].name: duplicate name ${quote(name)}`,
-    ),
-    ...(spec.imagePullSecrets ?? []).flatMap((reference, i) =>
-      reference.name ? [] : [`${path}.imagePullSecrets[${i}].name: invalid empty name ""`],
-    ),
-    ...fractionalByteWarningsIn(
-      spec.overhead as Record<string, string>,
-      ["memory", "ephemeral-storage"],
-      `${path}.overhead`,
-    ),
+    ...pullSecretWarnings(spec, path),
+    ...fractionalByteWarningsIn(spec.overhead as Record<string, string>, BYTE_RESOURCES, `${path}.overhead`),
   );
+
   if (!spec.securityContext?.seccompProfile && meta.annotations?.[SECCOMP_POD] !== undefined)
     result.push(
       `${metaPath}.annotations[${SECCOMP_POD}]: non-functional in v1.27+; use the "seccompProfile" field instead`,
@@ -245,6 +270,7 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
     ...podAffinityWarnings(spec.affinity?.podAffinity, `${path}.affinity.podAffinity`),
     ...podAffinityWarnings(spec.affinity?.podAntiAffinity, `${path}.affinity.podAntiAffinity`),
   );
+
   for (const [i, nameserver] of (spec.dnsConfig?.nameservers ?? []).entries())
     result.push(...warningsForIP(`${path}.dnsConfig.nameservers[${i}]`, nameserver));
   for (const [i, alias] of (spec.hostAliases ?? []).entries())

@@ -74,7 +74,7 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
       ...(SCOPES.includes(scope) ? [] : [scopesError("unsupported scope")]),
       ...repeatError(countUncoveredResources(scope, spec.hard), scopesError("unsupported scope applied to resource")),
     ]),
-    ...repeatError(scopes.length > 0 ? countScopeConflicts(scopes) : 0, scopesError("conflicting scopes")),
+    ...repeatError(countScopeConflicts(scopes), scopesError("conflicting scopes")),
   ];
 }
 
@@ -90,6 +90,30 @@ const printSelector = (selector: ScopeSelector): PrintedValue =>
         })) ?? null,
     }),
   );
+
+/** Checks that the operator is known, and that it has values only if it needs them. */
+function validateOperatorValues(operator: string, values: readonly string[], path: string): FieldError[] {
+  switch (operator) {
+    case "In":
+    case "NotIn":
+      if (values.length > 0) return [];
+      return [
+        required(`${path}.values`, "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector"),
+      ];
+    case "Exists":
+    case "DoesNotExist":
+      if (values.length === 0) return [];
+      return [
+        invalid(
+          `${path}.values`,
+          values,
+          "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector",
+        ),
+      ];
+    default:
+      return [invalid(`${path}.operator`, typed(operator), "not a valid selector operator")];
+  }
+}
 
 function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
   const selector = spec.scopeSelector;
@@ -110,24 +134,7 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
         "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or ResourceQuotaScopeCrossNamespacePodAffinity";
       errors.push(invalid(`${path}.operator`, operator, text));
     }
-    if (operator === "In" || operator === "NotIn") {
-      if (values.length === 0)
-        errors.push(
-          required(
-            `${path}.values`,
-            "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector",
-          ),
-        );
-    } else if (operator === "Exists" || operator === "DoesNotExist") {
-      if (values.length > 0)
-        errors.push(
-          invalid(
-            `${path}.values`,
-            values,
-            "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector",
-          ),
-        );
-    } else errors.push(invalid(`${path}.operator`, typed(operator), "not a valid selector operator"));
+    errors.push(...validateOperatorValues(operator, values, path));
   }
   const conflictCount = countScopeConflicts(requirements.map((requirement) => requirement.scopeName));
   return [...errors, ...repeatError(conflictCount, invalid(path, spec.scopes ?? null, "conflicting scopes"))];

@@ -8,30 +8,30 @@ import { validateCertificateStructure } from "./x509.js";
 
 const formatBlockTypes = (blocks: readonly PemBlock[]): string => `[${blocks.map(({ type }) => type).join(" ")}]`;
 
+function missingCertificateWarning(blocks: readonly PemBlock[]): string {
+  if (blocks.length === 0) return "tls: failed to find any PEM data in certificate input";
+  if (blocks.length === 1 && blocks[0].type.endsWith("PRIVATE KEY"))
+    return "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched";
+  return `tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: ${formatBlockTypes(blocks)}`;
+}
+
+function missingKeyWarning(blocks: readonly PemBlock[]): string {
+  if (blocks.length === 0) return "tls: failed to find any PEM data in key input";
+  if (blocks.length === 1 && blocks[0].type === "CERTIFICATE")
+    return "tls: found a certificate rather than a key in the PEM for the private key";
+  return `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${formatBlockTypes(blocks)}`;
+}
+
 /** Returns a warning for the first problem in a TLS key pair. Both arguments are base64-encoded. */
 export function tlsKeyPairWarnings(certificate: string | undefined, key: string | undefined): string[] {
   const certs = pemBlocks(certificate);
   const cert = certs.find(({ type }) => type === "CERTIFICATE");
-  if (!cert) {
-    if (certs.length === 0) return ["tls: failed to find any PEM data in certificate input"];
-    if (certs.length === 1 && certs[0]?.type.endsWith("PRIVATE KEY"))
-      return [
-        "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may have been switched",
-      ];
-    return [
-      `tls: failed to find "CERTIFICATE" PEM block in certificate input after skipping PEM blocks of the following types: ${formatBlockTypes(certs)}`,
-    ];
-  }
+  if (!cert) return [missingCertificateWarning(certs)];
+
   const keys = pemBlocks(key);
   const keyBlock = keys.find(({ type }) => type === "PRIVATE KEY" || type.endsWith(" PRIVATE KEY"));
-  if (!keyBlock) {
-    if (keys.length === 0) return ["tls: failed to find any PEM data in key input"];
-    if (keys.length === 1 && keys[0]?.type === "CERTIFICATE")
-      return ["tls: found a certificate rather than a key in the PEM for the private key"];
-    return [
-      `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${formatBlockTypes(keys)}`,
-    ];
-  }
+  if (!keyBlock) return [missingKeyWarning(keys)];
+
   const error = validateCertificateStructure(cert.bytes);
   if (error !== undefined) return [error];
   let publicKey: KeyObject;
@@ -40,6 +40,7 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
   } catch {
     return ["x509: malformed certificate"];
   }
+
   const parsedKey = parsePrivateKey(keyBlock.bytes);
   if (!parsedKey) return ["tls: failed to parse private key"];
   if (parsedKey.asymmetricKeyType !== publicKey.asymmetricKeyType)
@@ -52,11 +53,12 @@ export function tlsKeyPairWarnings(certificate: string | undefined, key: string 
  * Source: parsePrivateKey.
  */
 function parsePrivateKey(der: Buffer): KeyObject | undefined {
-  for (const type of ["pkcs1", "pkcs8", "sec1"] as const)
+  for (const type of ["pkcs1", "pkcs8", "sec1"] as const) {
     try {
       return createPrivateKey({ key: der, format: "der", type });
     } catch {
-      // try the next format
+      // Try the next format.
     }
+  }
   return undefined;
 }

@@ -60,9 +60,11 @@ function validateOptions(
   features: Features,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  for (let i = 1; i < options.length; i++)
+  for (let i = 1; i < options.length; i++) {
     if (compareQuantity(options[i - 1], options[i]) > 0)
       errors.push(invalid(`${path}[${i}]`, quantityText(options[i]), "values must be sorted in ascending order"));
+  }
+
   const validateOption = (option: string, fieldPath: string): FieldError[] =>
     compareQuantity(option, capacity) > 0
       ? [invalid(fieldPath, quantityText(option), `option is larger than capacity value: ${quantityText(capacity)}`)]
@@ -70,6 +72,7 @@ function validateOptions(
   const toKey = (option: string): string =>
     features.DRAFractionalCapacityRange ? toDecimal(option) : String(quantityValue(option));
   errors.push(...validateSet(options, MAX_OPTIONS, validateOption, toKey, path));
+
   // If there are too many options, they are not searched, and the default is reported as invalid too.
   const isDefaultAnOption =
     options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
@@ -92,6 +95,15 @@ function validateStep(value: string, min: string, step: string, scale: number, p
   ];
 }
 
+/** A `validRange`, together with its policy's default and the capacity to which it applies. */
+interface CapacityRangeAmounts {
+  readonly capacity: string;
+  readonly defaultValue: string;
+  readonly min: string;
+  readonly max: string | undefined;
+  readonly step: string | undefined;
+}
+
 function validateRange(
   defaultValue: string,
   capacity: string,
@@ -100,6 +112,16 @@ function validateRange(
   features: Features,
 ): FieldError[] {
   if (min === undefined || min === null) return [required(`${path}.min`, "required when validRange is defined")];
+  const amounts: CapacityRangeAmounts = { capacity, defaultValue, min, max: max ?? undefined, step: step ?? undefined };
+  return [...validateBounds(amounts, path, features), ...validateGranularity(amounts, path, features)];
+}
+
+/** Checks that min <= default <= max <= capacity. */
+function validateBounds(
+  { capacity, defaultValue, min, max }: CapacityRangeAmounts,
+  path: string,
+  features: Features,
+): FieldError[] {
   const errors: FieldError[] = [];
   // An out-of-range default is reported at the bound that it violates, or at `default` with CorrectedValidationErrors.
   const defaultErrorPath = (bound: string): string =>
@@ -112,28 +134,39 @@ function validateRange(
     errors.push(
       invalid(defaultErrorPath("min"), quantityText(defaultValue), `default is less than min: ${quantityText(min)}`),
     );
-  const hasMax = max !== undefined && max !== null;
-  if (hasMax) {
-    if (compareQuantity(min, max) > 0)
-      errors.push(invalid(`${path}.max`, quantityText(min), `min is larger than max: ${quantityText(max)}`));
-    if (compareQuantity(max, capacity) > 0)
-      errors.push(
-        invalid(`${path}.max`, quantityText(max), `max is larger than capacity value: ${quantityText(capacity)}`),
-      );
-    if (compareQuantity(defaultValue, max) > 0)
-      errors.push(
-        invalid(defaultErrorPath("max"), quantityText(defaultValue), `default is more than max: ${quantityText(max)}`),
-      );
-  }
+  if (max === undefined) return errors;
+
+  if (compareQuantity(min, max) > 0)
+    errors.push(invalid(`${path}.max`, quantityText(min), `min is larger than max: ${quantityText(max)}`));
+  if (compareQuantity(max, capacity) > 0)
+    errors.push(
+      invalid(`${path}.max`, quantityText(max), `max is larger than capacity value: ${quantityText(capacity)}`),
+    );
+  if (compareQuantity(defaultValue, max) > 0)
+    errors.push(
+      invalid(defaultErrorPath("max"), quantityText(defaultValue), `default is more than max: ${quantityText(max)}`),
+    );
+  return errors;
+}
+
+/** Checks that the amounts can be represented as integers, and that the default and the maximum lie on a step. */
+function validateGranularity(
+  { capacity, defaultValue, min, max, step }: CapacityRangeAmounts,
+  path: string,
+  features: Features,
+): FieldError[] {
   const values = Object.entries({ default: defaultValue, min, max, step });
   const validateEach = (rule: typeof validateMilliValue): FieldError[] =>
     values.flatMap(([name, value]) => (value ? rule(value, `${path}.${name}`) : []));
+
   // Steps are checked with integer arithmetic. If fractions are allowed and used, the unit is one thousandth.
   const usesMilli = features.DRAFractionalCapacityRange && values.some(([, value]) => value && isFractional(value));
   const milliErrors = usesMilli ? validateEach(validateMilliValue) : [];
-  if (milliErrors.length > 0 || step === undefined || step === null) return [...errors, ...milliErrors];
+  if (milliErrors.length > 0 || step === undefined) return milliErrors;
   if (features.RevisedDeviceValidation && signQuantity(step) <= 0)
-    return [...errors, invalid(`${path}.step`, quantityText(step), "must be greater than zero")];
+    return [invalid(`${path}.step`, quantityText(step), "must be greater than zero")];
+
+  const errors: FieldError[] = [];
   const firstStep = addQuantity(min, step);
   if (compareQuantity(firstStep, capacity) > 0)
     errors.push(
@@ -145,9 +178,10 @@ function validateRange(
     );
   const rangeErrors = features.RevisedDeviceValidation && !usesMilli ? validateEach(validateInt64Range) : [];
   if (rangeErrors.length > 0) return [...errors, ...rangeErrors];
+
   const scale = usesMilli ? MILLI_SCALE : 0;
   errors.push(...validateStep(defaultValue, min, step, scale, `${path}.step`));
-  if (hasMax) errors.push(...validateStep(max, min, step, scale, `${path}.step`));
+  if (max !== undefined) errors.push(...validateStep(max, min, step, scale, `${path}.step`));
   return errors;
 }
 

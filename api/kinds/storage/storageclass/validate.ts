@@ -33,31 +33,48 @@ export function validateParameters(parameters: Record<string, string>): FieldErr
   return size > MAX_PARAMETER_BYTES ? [...errors, tooLong("parameters", MAX_PARAMETER_BYTES)] : errors;
 }
 
-function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {
+function validateTopologyTerm(term: TopologySelectorTerm, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  const seenTermKeys: string[] = [];
-  for (const [i, term] of terms.entries()) {
-    const path = `allowedTopologies[${i}].matchLabelExpressions`;
-    const valuesByKey = new Map<string, string[]>();
-    for (const [j, requirement] of (term.matchLabelExpressions ?? []).entries()) {
-      const values = requirement.values ?? [];
-      if (values.length === 0) errors.push(required(`${path}[${j}].values`));
-      const isRepeatedValue = repeats(values);
-      for (const [k, value] of values.entries())
-        if (isRepeatedValue[k]) errors.push(duplicate(`${path}[${j}].values[${k}]`, value));
-      errors.push(...validateLabelName(requirement.key ?? "", `${path}[${j}].key`));
-      if (valuesByKey.has(requirement.key)) errors.push(duplicate(`${path}[${j}].key`, requirement.key));
-      valuesByKey.set(requirement.key, [...new Set(values)].sort());
+  const seenKeys = new Set<string>();
+  for (const [i, requirement] of (term.matchLabelExpressions ?? []).entries()) {
+    const itemPath = `${path}[${i}]`;
+    const values = requirement.values ?? [];
+    if (values.length === 0) errors.push(required(`${itemPath}.values`));
+    const isRepeatedValue = repeats(values);
+    for (const [j, value] of values.entries()) {
+      if (isRepeatedValue[j]) errors.push(duplicate(`${itemPath}.values[${j}]`, value));
     }
-    // Report one error for each earlier term with the same keys and values, in any order. An empty term gets
-    // `terms.length` more errors, because upstream's list of earlier terms starts with that many empty entries.
-    const termKey = JSON.stringify([...valuesByKey].sort(([a], [b]) => (a < b ? -1 : 1)));
-    const duplicateCount =
-      seenTermKeys.filter((other) => other === termKey).length + (valuesByKey.size === 0 ? terms.length : 0);
-    for (let n = 0; n < duplicateCount; n++) errors.push(duplicate(path, ""));
-    seenTermKeys.push(termKey);
+
+    errors.push(...validateLabelName(requirement.key ?? "", `${itemPath}.key`));
+    if (seenKeys.has(requirement.key)) errors.push(duplicate(`${itemPath}.key`, requirement.key));
+    seenKeys.add(requirement.key);
   }
   return errors;
+}
+
+/** Returns a string that is equal for terms with the same keys and values, in any order. */
+function canonicalTerm(term: TopologySelectorTerm): string {
+  const valuesByKey = new Map<string, string[]>();
+  for (const { key, values } of term.matchLabelExpressions ?? []) valuesByKey.set(key, [...new Set(values)].sort());
+  return JSON.stringify([...valuesByKey].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[] {
+  const earlierTerms: string[] = [];
+  return terms.flatMap((term, i) => {
+    const path = `allowedTopologies[${i}].matchLabelExpressions`;
+    const errors = validateTopologyTerm(term, path);
+
+    // Report one error for each equal earlier term.
+    const canonical = canonicalTerm(term);
+    let duplicateCount = earlierTerms.filter((other) => other === canonical).length;
+    // An empty term gets `terms.length` more errors, because upstream's list of earlier terms starts with that many
+    // empty entries.
+    if (!term.matchLabelExpressions?.length) duplicateCount += terms.length;
+    for (let n = 0; n < duplicateCount; n++) errors.push(duplicate(path, ""));
+    earlierTerms.push(canonical);
+    return errors;
+  });
 }
 
 /** Validates a provisioner name, which is a case-insensitive qualified name. */

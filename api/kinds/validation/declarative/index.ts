@@ -84,6 +84,26 @@ function validateScalar({ tags, enum: supported = [] }: TaggedField, value: unkn
   return errors;
 }
 
+/**
+ * Reports the items that repeat an earlier item's `keyFields`. If there are no key fields, whole items are compared.
+ */
+function validateUniqueItems(
+  keyFields: readonly string[],
+  type: TypeRef,
+  items: readonly unknown[],
+  path: string,
+): FieldError[] {
+  const encoded = items.map((item) => toEncoded({ type }, item));
+  const keys = encoded.map((item) =>
+    JSON.stringify(keyFields.length > 0 ? keyFields.map((key) => asStruct(item)[key]) : item),
+  );
+  const errors: FieldError[] = [];
+  for (const [i, isDuplicate] of repeats(keys).entries()) {
+    if (isDuplicate) errors.push(duplicate(`${path}[${i}]`, encoded[i]));
+  }
+  return errors;
+}
+
 /** Checks a list for duplicate items and mutually exclusive condition types, and then validates each item. */
 function validateList(
   { name, tags: { uniqueBy, exclusiveTypes = [] } }: TaggedField,
@@ -91,15 +111,8 @@ function validateList(
   items: readonly unknown[],
   path: string,
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  if (uniqueBy) {
-    const encoded = items.map((item) => toEncoded({ type }, item));
-    const keys = encoded.map((item) =>
-      JSON.stringify(uniqueBy.length > 0 ? uniqueBy.map((key) => asStruct(item)[key]) : item),
-    );
-    for (const [i, isDuplicate] of repeats(keys).entries())
-      if (isDuplicate) errors.push(duplicate(`${path}[${i}]`, encoded[i]));
-  }
+  const errors = uniqueBy ? validateUniqueItems(uniqueBy, type, items, path) : [];
+
   const present = exclusiveTypes.filter((wanted) => items.some((item) => asStruct(item).type === wanted));
   const toMember = (condition: string): string => `${name}[{"type": "${condition}"}]`;
   if (present.length > 1)
@@ -114,11 +127,12 @@ function validateList(
 }
 
 function validateField(field: TaggedField, struct: unknown, oldStruct: unknown, path: string): FieldError[] {
-  const { name, type, tags } = field;
+  const { name, tags } = field;
   const value = asStruct(struct)[name];
   const old = asStruct(oldStruct)[name];
   // On update, unchanged values are not validated.
   if (oldStruct && isUnchanged(field, value, old)) return [];
+
   const errors: FieldError[] = [];
   const { length } = asList(value);
   if (tags.immutable && oldStruct) errors.push(invalid(path, null, FIELD_IS_IMMUTABLE));
@@ -126,6 +140,12 @@ function validateField(field: TaggedField, struct: unknown, oldStruct: unknown, 
   if (tags.maxItems && length > tags.maxItems) errors.push(tooMany(path, length, tags.maxItems));
   if (tags.required && isUnset(field, value)) errors.push(required(path));
   if (errors.length > 0 || isUnset(field, value)) return errors;
+  return validateContent(field, value, old, path);
+}
+
+/** Validates the value of a field that is set, according to the field's type. */
+function validateContent(field: TaggedField, value: unknown, old: unknown, path: string): FieldError[] {
+  const { type, tags } = field;
   if (type.k === "list") return validateList(field, type.of, asList(value), path);
   if (type.k === "map")
     return Object.entries(asStruct(value)).flatMap(([key, item]) => [
@@ -176,7 +196,8 @@ export function withDeclarativeErrors(
   const errors = collectErrors(() => validateStruct({ k: "struct", name: struct }, object, old, ""));
   // Return early if there are no errors at all. Also leave the errors of CRDs and APIServices untouched: these types
   // are outside `io.k8s.api` and have no declarative validation.
-  if (errors.length === 0 && (handwritten.length === 0 || !struct.startsWith("io.k8s.api."))) return handwritten;
+  if (errors.length === 0 && (handwritten.length === 0 || !struct.startsWith(API_PREFIX))) return handwritten;
+
   // Upstream's ErrorList.Filter also removes repeated errors.
   const isRepeated = repeats(handwritten.map(({ field, message }) => `${field}: ${message}`));
   const covered = new Set(errors.map(matchKey));

@@ -56,6 +56,9 @@ interface Invocation {
   readonly param: ApiObject | undefined;
 }
 
+const invocationId = ({ policy, binding, param }: Invocation): string =>
+  `${policy.definition.name}/${binding.name}/${param?.metadata.namespace ?? ""}/${param?.metadata.name ?? ""}`;
+
 /** One round of policies for one request. */
 class PolicyDispatch {
   readonly #versioned: VersionedAccessor;
@@ -136,24 +139,19 @@ class PolicyDispatch {
     const { attributes } = this.request;
     const state = this.reinvocation.pluginState(NAME, () => new ReinvocationState());
     if (this.reinvocation.isReinvoke) state.checkOutputChanged(attributes);
+
     let isMutated = false;
     for (const invocation of invocations) {
-      const { policy, binding, param } = invocation;
-      const { spec, name, evaluator } = policy.definition;
-      const matchesOrError = evaluator.evaluateConditions(
-        createMatchConditionScope(this.#requestValues(invocation), attributes.kind, param),
-      );
-      if (typeof matchesOrError === "string") this.#addError(policy, binding, matchesOrError, "Invalid");
-      const id = `${name}/${binding.name}/${param?.metadata.namespace ?? ""}/${param?.metadata.name ?? ""}`;
-      // Skip the policy if its conditions do not match. In the second round, also skip it unless it is marked for
-      // reinvocation.
-      if (matchesOrError !== true || (this.reinvocation.isReinvoke && !state.shouldReinvoke(id))) continue;
-      for (let index = 0; index < evaluator.count; index++) {
-        const wasApplied = this.#patch(invocation, index);
-        if (wasApplied) isMutated = true;
-      }
-      if (spec.reinvocationPolicy === "IfNeeded") state.markInvoked(id);
+      if (!this.#evaluateConditions(invocation)) continue;
+      const id = invocationId(invocation);
+      // The second round runs only the policies that are marked for reinvocation.
+      if (this.reinvocation.isReinvoke && !state.shouldReinvoke(id)) continue;
+
+      const appliedCount = this.#applyMutations(invocation);
+      if (appliedCount > 0) isMutated = true;
+      if (invocation.policy.definition.spec.reinvocationPolicy === "IfNeeded") state.markInvoked(id);
     }
+
     if (isMutated) {
       // Any applied patch triggers the second round, even if it left the object unchanged.
       state.requireReinvocation();
@@ -162,6 +160,27 @@ class PolicyDispatch {
       this.#versioned.writeBack();
     }
     if (!this.reinvocation.isReinvoke) state.saveOutput(attributes);
+  }
+
+  /**
+   * Returns whether the policy's match conditions hold. If their evaluation fails, records the error and returns false.
+   */
+  #evaluateConditions(invocation: Invocation): boolean {
+    const { policy, binding, param } = invocation;
+    const scope = createMatchConditionScope(this.#requestValues(invocation), this.request.attributes.kind, param);
+    const matchesOrError = policy.definition.evaluator.evaluateConditions(scope);
+    if (typeof matchesOrError === "string") this.#addError(policy, binding, matchesOrError, "Invalid");
+    return matchesOrError === true;
+  }
+
+  /** Applies each of the policy's mutations, and returns how many succeeded. */
+  #applyMutations(invocation: Invocation): number {
+    let appliedCount = 0;
+    for (let index = 0; index < invocation.policy.definition.evaluator.count; index++) {
+      const wasApplied = this.#patch(invocation, index);
+      if (wasApplied) appliedCount++;
+    }
+    return appliedCount;
   }
 
   /** Builds the request's CEL values from the current object, which includes the changes of earlier policies. */
@@ -203,7 +222,7 @@ class PolicyDispatch {
   }
 }
 
-/** Builds a 403 from the first policy error, with the remaining errors as causes. */
+/** Builds a 403 from the first policy error, and lists all errors as its causes. */
 function policyErrorsToStatus(
   attributes: AdmissionAttributes,
   errors: readonly { readonly message: string; readonly reason: string }[],

@@ -35,6 +35,7 @@ import type { WebhookRequest } from "./matching.js";
 
 export interface WebhookCaller {
   readonly client: WebhookClient;
+  /** Generates the UID of an AdmissionReview. */
   uid(): string;
   /** Receives the outcome and duration of each call. */
   readonly counts?: {
@@ -103,6 +104,14 @@ export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: Requ
     throw badRequest(`admission webhook ${quote(name)} does not support dry run`);
 }
 
+function toFailure(error: WebhookError): WebhookOutcome {
+  if (error instanceof WebhookConfigError) return { failure: `could not get REST client: ${error.message}` };
+  return {
+    failure: `failed to call webhook: ${error.message}`,
+    ...(error instanceof SimulatedServiceError ? { warning: error.warning } : {}),
+  };
+}
+
 /**
  * Prepares a webhook call, without sending it yet. `round` is set only for mutating webhooks. The round is part of the
  * call's cache key, so a reinvocation does not reuse the first call's result.
@@ -135,13 +144,10 @@ export function prepareWebhookCall(
       return "fault" in verdict ? { failure: `received invalid webhook response: ${verdict.fault}` } : { verdict };
     } catch (error) {
       if (!(error instanceof WebhookError)) throw error;
-      if (error instanceof WebhookConfigError) return { failure: `could not get REST client: ${error.message}` };
-      return {
-        failure: `failed to call webhook: ${error.message}`,
-        ...(error instanceof SimulatedServiceError ? { warning: error.warning } : {}),
-      };
+      return toFailure(error);
     }
   };
+
   return {
     text: `${hook.uid} ${round ?? 0} ${JSON.stringify(clientConfig)} ${requestText}`,
     async run() {

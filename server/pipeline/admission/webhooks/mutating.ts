@@ -72,6 +72,7 @@ class WebhookDispatch {
     if (!this.reinvocation.isReinvoke) this.state.saveOutput(attributes);
   }
 
+  /** Calls a webhook if it matches the request and is due in this round. */
   private dispatch(hook: WebhookAccessor, index: number): void {
     const { ctx, state, round } = this;
     const matchedKind = matchWebhook(hook, this.request, this.accessor.object, this.services);
@@ -79,10 +80,23 @@ class WebhookDispatch {
     const type = webhookObjectType(this.request.attributes, matchedKind);
     if (hook.conditions && !matchesConditions(hook, this.request, ctx, this.services, this.accessor.convertTo(type)))
       return;
-    // the second round calls only webhooks that were called in the first
+    // The second round calls only the webhooks that were called in the first.
     if (this.reinvocation.isReinvoke && !state.shouldReinvoke(hook.uid)) return;
-    const versioned = this.accessor.convertTo(type);
-    const keySuffix = annotationKeySuffix(round, index);
+
+    this.callAndRecord(hook, matchedKind, this.accessor.convertTo(type), annotationKeySuffix(round, index));
+    if (hook.webhook.reinvocationPolicy === "IfNeeded") state.markInvoked(hook.uid);
+  }
+
+  /**
+   * Calls a webhook and records the result for auditing and reinvocation. Applies the failure policy if the call fails.
+   */
+  private callAndRecord(
+    hook: WebhookAccessor,
+    matchedKind: Kind,
+    versioned: VersionedAttributes,
+    keySuffix: string,
+  ): void {
+    const { ctx, state } = this;
     const annotateMutation = (mutated: boolean): void =>
       addAuditAnnotation(
         ctx,
@@ -97,6 +111,7 @@ class WebhookDispatch {
         this.reinvocation.setShouldReinvoke();
       }
     } catch (error) {
+      // The response has not been fetched yet. The whole write is decided again once it has.
       if (error instanceof PendingDecision) throw error;
       annotateMutation(false);
       if (!(error instanceof WebhookCallError)) throw error;
@@ -105,27 +120,22 @@ class WebhookDispatch {
       if (error.warning !== undefined) ctx.warn(error.warning);
       addAuditAnnotation(ctx, `failed-open.${MUTATION}${keySuffix}`, hook.name);
     }
-    if (hook.webhook.reinvocationPolicy === "IfNeeded") state.markInvoked(hook.uid);
   }
 
   /** Calls a webhook and applies its patch. Returns whether the object changed. */
   private call(hook: WebhookAccessor, matchedKind: Kind, versioned: VersionedAttributes, keySuffix: string): boolean {
     const { ctx } = this;
     checkDryRun(hook, ctx);
-    const [outcome] = this.services.callExternal([
-      prepareWebhookCall(
-        hook,
-        createAdmissionRequest(this.request, ctx, matchedKind, versioned),
-        ctx,
-        this.caller,
-        this.round,
-      ),
-    ]) as [WebhookOutcome];
+    const admissionRequest = createAdmissionRequest(this.request, ctx, matchedKind, versioned);
+    const webhookCall = prepareWebhookCall(hook, admissionRequest, ctx, this.caller, this.round);
+    const [outcome] = this.services.callExternal([webhookCall]) as [WebhookOutcome];
     if ("failure" in outcome) throw new WebhookCallError(outcome.failure, outcome.warning);
+
     const { verdict } = outcome;
     addWebhookAnnotations(ctx, hook.name, verdict.auditAnnotations);
     for (const warning of verdict.warnings) ctx.warn(warning);
     if (!verdict.allowed) throw webhookDeniedError(hook.name, verdict.result);
+
     const change = applyWebhookPatch(
       hook.name,
       versioned,
@@ -134,6 +144,7 @@ class WebhookDispatch {
       this.services.kinds.release,
     );
     if (!change) return false;
+
     const patch = {
       configuration: hook.configuration,
       webhook: hook.name,

@@ -56,6 +56,20 @@ export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
 }
 
 /**
+ * Converts a node's key to a path element. Returns undefined for "." and for an unknown prefix. Clears
+ * `state.canonical` if the encoder would spell the key differently, or would not put it after the element `previous`.
+ */
+function decodeKey(key: string, previous: string | undefined, state: { canonical: boolean }): string | undefined {
+  if (key === ".") {
+    if (previous !== undefined) state.canonical = false;
+    return undefined;
+  }
+  const element = canonicalElement(key);
+  if (element !== key || (previous !== undefined && compareElements(previous, element) >= 0)) state.canonical = false;
+  return element;
+}
+
+/**
  * Decodes one FieldsV1 node. Returns undefined for a leaf, which is empty or has only the "." key. Sets
  * `state.canonical` to false if encoding the result would not reproduce the node.
  */
@@ -65,20 +79,15 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
     return undefined;
   }
   if (typeof node !== "object" || Array.isArray(node)) throw new Error("expect { or n, but found something else");
+
   let members: Set<string> | undefined;
   let children: Map<string, FieldSet> | undefined;
   let previous: string | undefined;
-  let hasDot = false;
   for (const key in node) {
-    if (key === ".") {
-      hasDot = true;
-      if (previous !== undefined) state.canonical = false;
-      continue;
-    }
-    const element = canonicalElement(key);
-    if (element !== key || (previous !== undefined && compareElements(previous, element) >= 0)) state.canonical = false;
+    const element = decodeKey(key, previous, state);
     if (element === undefined) continue;
     previous = element;
+
     const childNode = (node as FieldsV1)[key];
     const child = decodeNode(childNode, state);
     if (!child || (childNode as FieldsV1)["."] !== undefined) {
@@ -90,8 +99,9 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
       children.set(element, child);
     }
   }
+
   if (!members && !children) {
-    if (hasDot) state.canonical = false;
+    if ("." in node) state.canonical = false;
     return undefined;
   }
   return { members: members ?? EMPTY.members, children: children ?? EMPTY.children };
@@ -149,7 +159,9 @@ const isLarge = (set: FieldSet): boolean => {
   const exceedsLimit = ({ members, children }: FieldSet): boolean => {
     paths += members.size + children.size;
     if (paths > MAX_INTERNED_PATHS) return true;
-    for (const child of children.values()) if (exceedsLimit(child)) return true;
+    for (const child of children.values()) {
+      if (exceedsLimit(child)) return true;
+    }
     return false;
   };
   return exceedsLimit(set);
@@ -176,7 +188,9 @@ function encodeNode(set: FieldSet, isMember: boolean): FieldsV1 {
   const result: FieldsV1 = {};
   if (isMember && (set.members.size > 0 || set.children.size > 0)) result["."] = LEAF;
   const elements = [...set.members];
-  for (const element of set.children.keys()) if (!set.members.has(element)) elements.push(element);
+  for (const element of set.children.keys()) {
+    if (!set.members.has(element)) elements.push(element);
+  }
   for (const element of sortElements(elements)) {
     const child = set.children.get(element);
     result[element] = child ? encodeNode(child, set.members.has(element)) : LEAF;

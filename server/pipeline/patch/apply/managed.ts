@@ -86,45 +86,53 @@ export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | n
 
 const epochSeconds = (time: string | undefined): number => (time ? Math.floor(Date.parse(time) / 1000) : 0);
 
+function compareStrings(left: string, right: string): number {
+  if (left === right) return 0;
+  return left < right ? -1 : 1;
+}
+
+const compareTimes = (left: string | undefined, right: string | undefined): number =>
+  left === right ? 0 : epochSeconds(left) - epochSeconds(right);
+
 function compareEntries(left: ManagedFieldsEntry, right: ManagedFieldsEntry): number {
-  if (left.operation !== right.operation) return (left.operation ?? "") < (right.operation ?? "") ? -1 : 1;
-  if (left.time !== right.time) {
-    const secondsApart = epochSeconds(left.time) - epochSeconds(right.time);
-    if (secondsApart !== 0) return secondsApart;
-  }
-  for (const key of ["manager", "apiVersion", "subresource"] as const) {
-    const a = left[key] ?? "";
-    const b = right[key] ?? "";
-    if (a !== b) return a < b ? -1 : 1;
-  }
-  return 0;
+  const compareField = (key: "operation" | "manager" | "apiVersion" | "subresource"): number =>
+    compareStrings(left[key] ?? "", right[key] ?? "");
+  return (
+    compareField("operation") ||
+    compareTimes(left.time, right.time) ||
+    compareField("manager") ||
+    compareField("apiVersion") ||
+    compareField("subresource")
+  );
+}
+
+/** Encodes a manager. If it has not changed, returns the entry that it was decoded from. */
+function encodeManager(manager: Manager): ManagedFieldsEntry {
+  const fieldsV1 = encodeFields(manager.set);
+  const { source } = manager;
+  if (
+    source?.fieldsV1 === fieldsV1 &&
+    (source.time ?? undefined) === manager.time &&
+    source.apiVersion === manager.apiVersion
+  )
+    return source;
+
+  const entry: ManagedFieldsEntry = {};
+  if (manager.manager) entry.manager = manager.manager;
+  entry.operation = manager.operation;
+  entry.apiVersion = manager.apiVersion;
+  if (manager.time !== undefined) entry.time = manager.time;
+  entry.fieldsType = "FieldsV1";
+  entry.fieldsV1 = fieldsV1;
+  if (manager.subresource) entry.subresource = manager.subresource;
+  return entry;
 }
 
 /** Encodes managers, sorted by operation, time, name, version and subresource; undefined when there are none. */
 export function encodeManaged(managed: ManagedFields): ManagedFieldsEntry[] | undefined {
   if (managed.size === 0) return undefined;
   const result: ManagedFieldsEntry[] = [];
-  for (const manager of managed.values()) {
-    const fieldsV1 = encodeFields(manager.set);
-    if (
-      manager.source &&
-      manager.source.fieldsV1 === fieldsV1 &&
-      (manager.source.time ?? undefined) === manager.time &&
-      manager.source.apiVersion === manager.apiVersion
-    ) {
-      result.push(manager.source);
-      continue;
-    }
-    const entry: ManagedFieldsEntry = {};
-    if (manager.manager) entry.manager = manager.manager;
-    entry.operation = manager.operation;
-    entry.apiVersion = manager.apiVersion;
-    if (manager.time !== undefined) entry.time = manager.time;
-    entry.fieldsType = "FieldsV1";
-    entry.fieldsV1 = fieldsV1;
-    if (manager.subresource) entry.subresource = manager.subresource;
-    result.push(entry);
-  }
+  for (const manager of managed.values()) result.push(encodeManager(manager));
   return result.sort(compareEntries);
 }
 
@@ -137,8 +145,11 @@ const ANCIENT_CHANGES_MANAGER = "ancient-changes";
  */
 export function capUpdateManagers(managed: ManagedFields): void {
   let updaterCount = 0;
-  for (const manager of managed.values()) if (manager.operation === "Update") updaterCount++;
+  for (const manager of managed.values()) {
+    if (manager.operation === "Update") updaterCount++;
+  }
   if (updaterCount <= MAX_UPDATE_MANAGERS) return;
+
   const updaters = [...managed.entries()]
     .filter(([, manager]) => manager.operation === "Update")
     .sort(
@@ -155,6 +166,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
       oldestByVersion.set(manager.apiVersion, id);
       continue;
     }
+
     const mergedId = managerIdentifier(ANCIENT_CHANGES_MANAGER, "Update", manager.apiVersion, "");
     let mergedManager = managed.get(mergedId);
     if (!mergedManager) {
@@ -176,6 +188,8 @@ export function capUpdateManagers(managed: ManagedFields): void {
     managed.delete(id);
     updaterCount--;
   }
+
+  // Each merged manager still has only the fields of its first entry. Add the others now.
   for (const [mergedId, sets] of setsToMerge) {
     const manager = managed.get(mergedId);
     if (manager) managed.set(mergedId, { ...manager, set: unionOf(sets) });

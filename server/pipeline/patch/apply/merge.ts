@@ -34,34 +34,79 @@ export class MergeError extends Error {
  */
 export function merge(type: MergeType, lhs: unknown, rhs: unknown): unknown {
   const walker = new MergeWalker();
-  const { out } = walker.mergeValue(type, lhs, rhs, "");
+  const merged = walker.mergeValue(type, lhs, rhs, "");
   if (walker.errors.length) throw new MergeError(walker.errors);
-  return out;
+  return merged;
 }
 
-interface MergeResult {
-  readonly out: unknown;
-  readonly leaf: boolean;
-}
-
-const preferRight = (lhs: unknown, rhs: unknown): MergeResult => ({ out: rhs !== undefined ? rhs : lhs, leaf: true });
+const preferRight = (lhs: unknown, rhs: unknown): unknown => (rhs !== undefined ? rhs : lhs);
 
 const isBlank = (document: PatchDocument | undefined): boolean => !document || Object.keys(document).length === 0;
 
-/**
- * A list's items, indexed by the key or value that identifies each. If several items have the same identity, it maps to
- * null, and they are not merged.
- */
 interface IndexedItems {
+  /** The path element of each item, in list order. */
   readonly names: readonly string[];
+  /** The items by path element. An element that several items share maps to null, and those items are not merged. */
   readonly items: ReadonlyMap<string, unknown>;
+}
+
+/** An item of a merged list, with its value in each input list. A value is undefined if that list lacks the item. */
+interface MergeItemPair {
+  readonly element: string;
+  readonly leftValue: unknown;
+  readonly rightValue: unknown;
+}
+
+/**
+ * Pairs the items of two keyed lists or sets, in the order of the merged list. Live-only items keep their position, and
+ * shared items follow the configuration's order. New items go after their predecessor in the configuration.
+ */
+function pairItems(liveItems: readonly unknown[], left: IndexedItems, right: IndexedItems): MergeItemPair[] {
+  const pairs: MergeItemPair[] = [];
+  const emitted = new Set<string>();
+  // The items in both lists, in the configuration's order.
+  const shared = right.names.filter((element) => left.items.has(element));
+  let nextShared = 0;
+  let leftIndex = 0;
+  let rightIndex = 0;
+
+  while (leftIndex < left.names.length || rightIndex < right.names.length) {
+    const leftElement = left.names[leftIndex];
+    const rightElement = right.names[rightIndex];
+    const isLiveOnly = leftElement !== undefined && !right.items.has(leftElement);
+    if (isLiveOnly) {
+      pairs.push({ element: leftElement, leftValue: liveItems[leftIndex], rightValue: undefined });
+      leftIndex++;
+      continue;
+    }
+
+    // Skip a shared item that is out of order. It is emitted at its position in the configuration.
+    const isOutOfOrder = leftElement !== undefined && nextShared < shared.length && shared[nextShared] !== leftElement;
+    if (isOutOfOrder) {
+      leftIndex++;
+      continue;
+    }
+
+    if (leftElement === rightElement || emitted.has(leftElement)) leftIndex++;
+    if (rightElement === undefined) continue;
+    pairs.push({
+      element: rightElement,
+      leftValue: left.items.get(rightElement),
+      rightValue: right.items.get(rightElement),
+    });
+    emitted.add(rightElement);
+    rightIndex++;
+    if (shared[nextShared] === rightElement) nextShared++;
+  }
+  return pairs;
 }
 
 /** Merges values and collects errors. */
 class MergeWalker {
   readonly errors: TypeValidationError[] = [];
 
-  mergeValue(type: MergeType, lhs: unknown, rhs: unknown, path: string): MergeResult {
+  /** Returns the merged value, or undefined if a merged list or map ends up empty. */
+  mergeValue(type: MergeType, lhs: unknown, rhs: unknown, path: string): unknown {
     if (rhs === undefined) return this.mergeForm(type, formOrDefault(type, lhs), lhs, rhs, path);
     if (lhs === undefined || !allowsSeveralForms(type) || formOf(type, lhs) === formOf(type, rhs))
       return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
@@ -71,30 +116,34 @@ class MergeWalker {
     return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
   }
 
-  private mergeForm(type: MergeType, form: ValueForm, lhs: unknown, rhs: unknown, path: string): MergeResult {
-    if (form === "scalar") {
-      const leftError = checkScalar(type.scalar ?? "untyped", lhs);
-      const rightError = checkScalar(type.scalar ?? "untyped", rhs);
-      if (leftError && rightError)
-        this.errors.push({ path, message: `lhs: ${leftError}` }, { path, message: `rhs: ${rightError}` });
-      return preferRight(lhs, rhs);
-    }
-    if (form === "list") {
-      const list = type.list as ListType;
-      const left = Array.isArray(lhs) ? lhs : undefined;
-      const right = Array.isArray(rhs) ? rhs : undefined;
-      if (list.atomic || (!left?.length && !right?.length)) return preferRight(lhs, rhs);
-      const result = this.mergeItems(list, left ?? [], right ?? [], path);
-      return { out: result.length ? result : undefined, leaf: false };
-    }
+  private mergeForm(type: MergeType, form: ValueForm, lhs: unknown, rhs: unknown, path: string): unknown {
+    if (form === "scalar") return this.mergeScalars(type, lhs, rhs, path);
+    if (form === "list") return this.mergeLists(type.list as ListType, lhs, rhs, path);
+
     const map = type.map as MapType;
     const left = isObject(lhs) ? lhs : undefined;
     const right = isObject(rhs) ? rhs : undefined;
     if (map.atomic || (isBlank(left) && isBlank(right))) return preferRight(lhs, rhs);
+    return right ? this.mergeFields(map, left ?? {}, right, path) : left;
+  }
+
+  private mergeScalars(type: MergeType, lhs: unknown, rhs: unknown, path: string): unknown {
+    const leftError = checkScalar(type.scalar ?? "untyped", lhs);
+    const rightError = checkScalar(type.scalar ?? "untyped", rhs);
+    if (leftError && rightError)
+      this.errors.push({ path, message: `lhs: ${leftError}` }, { path, message: `rhs: ${rightError}` });
+    return preferRight(lhs, rhs);
+  }
+
+  private mergeFields(
+    map: MapType,
+    left: PatchDocument,
+    right: PatchDocument,
+    path: string,
+  ): PatchDocument | undefined {
     const result: PatchDocument = {};
     let hasFields = false;
-    let isUnchanged = right === undefined;
-    for (const name of new Set([...Object.keys(left ?? {}), ...Object.keys(right ?? {})])) {
+    for (const name of new Set([...Object.keys(left), ...Object.keys(right)])) {
       const leftValue = getOwnValue(left, name);
       const rightValue = getOwnValue(right, name);
       if (leftValue === undefined && rightValue === undefined) continue;
@@ -105,17 +154,39 @@ class MergeWalker {
         hasFields = true;
         continue;
       }
-      const merged = this.mergeValue(memberType, leftValue, rightValue, path + printElement(fieldElement(name))).out;
+
+      const merged = this.mergeValue(memberType, leftValue, rightValue, path + printElement(fieldElement(name)));
       if (merged === undefined) continue;
-      if (merged !== leftValue) isUnchanged = false;
       setOwnProperty(result, name, merged);
       hasFields = true;
     }
-    if (isUnchanged && left) return { out: left, leaf: false };
-    return { out: hasFields ? result : undefined, leaf: false };
+    return hasFields ? result : undefined;
   }
 
-  private indexItems(list: ListType, items: readonly unknown[], allowDuplicates: boolean, path: string): IndexedItems {
+  private mergeLists(list: ListType, lhs: unknown, rhs: unknown, path: string): unknown {
+    const liveItems = Array.isArray(lhs) ? lhs : [];
+    const appliedItems = Array.isArray(rhs) ? rhs : [];
+    if (list.atomic || (liveItems.length === 0 && appliedItems.length === 0)) return preferRight(lhs, rhs);
+
+    const errorCountBefore = this.errors.length;
+    const right = this.indexItems(list, appliedItems, path, { allowDuplicates: false });
+    const left = this.indexItems(list, liveItems, path, { allowDuplicates: true });
+    if (this.errors.length > errorCountBefore) return undefined;
+
+    const result: unknown[] = [];
+    for (const { element, leftValue, rightValue } of pairItems(liveItems, left, right)) {
+      const merged = this.mergeValue(list.of, leftValue, rightValue, path + printElement(element));
+      if (merged !== undefined) result.push(merged);
+    }
+    return result.length > 0 ? result : undefined;
+  }
+
+  private indexItems(
+    list: ListType,
+    items: readonly unknown[],
+    path: string,
+    { allowDuplicates }: { allowDuplicates: boolean },
+  ): IndexedItems {
     const names: string[] = [];
     const byName = new Map<string, unknown>();
     items.forEach((item, i) => {
@@ -134,61 +205,5 @@ class MergeWalker {
       names.push(element);
     });
     return { names, items: byName };
-  }
-
-  /**
-   * Merges two keyed lists or sets. Live-only items keep their position, and shared items follow the configuration's
-   * order. New items go after their predecessor in the configuration.
-   */
-  private mergeItems(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], path: string): unknown[] {
-    const errorCountBefore = this.errors.length;
-    const right = this.indexItems(list, rhs, false, path);
-    const left = this.indexItems(list, lhs, true, path);
-    if (this.errors.length > errorCountBefore) return [];
-    const result: unknown[] = [];
-    // The items in both lists, in the configuration's order.
-    const shared = right.names.filter((element) => left.items.has(element));
-    let nextShared = 0;
-    const emitted = new Set<string>();
-    const emitMerged = (element: string, leftValue: unknown, rightValue: unknown): void => {
-      const merged = this.mergeValue(list.of, leftValue, rightValue, path + printElement(element)).out;
-      if (merged !== undefined) result.push(merged);
-    };
-    let i = 0;
-    let j = 0;
-    while (i < left.names.length || j < right.names.length) {
-      const leftElement = left.names[i];
-      const rightElement = right.names[j];
-      if (leftElement !== undefined && rightElement !== undefined) {
-        if (leftElement === rightElement) {
-          emitted.add(leftElement);
-          emitMerged(leftElement, left.items.get(leftElement), right.items.get(leftElement));
-          i++;
-          j++;
-          nextShared++;
-          continue;
-        }
-        if (right.items.has(leftElement) && nextShared < shared.length && shared[nextShared] !== leftElement) {
-          // the item is in both lists, and is emitted later in the configuration's order
-          i++;
-          continue;
-        }
-      }
-      if (leftElement !== undefined) {
-        if (!right.items.has(leftElement)) {
-          emitMerged(leftElement, lhs[i], undefined);
-          i++;
-          continue;
-        }
-        if (emitted.has(leftElement)) i++;
-      }
-      if (rightElement !== undefined) {
-        emitted.add(rightElement);
-        emitMerged(rightElement, left.items.get(rightElement), right.items.get(rightElement));
-        j++;
-        if (shared[nextShared] === rightElement) nextShared++;
-      }
-    }
-    return result;
   }
 }

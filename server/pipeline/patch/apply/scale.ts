@@ -46,10 +46,13 @@ export function fromScaleManagedFields(
   const managed: ManagedFields = new Map();
   for (const [id, manager] of parentManagers) {
     const names = paths[manager.apiVersion];
+    // Drop the managers of API versions that are not in `paths`.
     if (names === undefined) continue;
-    if (names === null || !has(manager.set, toFieldPath(names))) {
+    const ownedReplicas = names !== null && has(manager.set, toFieldPath(names));
+    if (!ownedReplicas) {
       managed.set(id, manager);
     } else if (scaleManagers.has(id)) {
+      // The manager still owns the replicas, so the loop below need not add it.
       managed.set(id, manager);
       scaleManagers.delete(id);
     } else {
@@ -58,6 +61,7 @@ export function fromScaleManagedFields(
       if (!isEmpty(rest)) managed.set(id, { ...manager, set: rest });
     }
   }
+
   const replicasPath = paths[apiVersion];
   const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY;
   for (const [id, manager] of scaleManagers) {

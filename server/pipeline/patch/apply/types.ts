@@ -8,7 +8,7 @@ import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Release } from "../../../../api/kinds/releases/types.js";
 import { structFact } from "../../../../api/kinds/schema/index.js";
 import { memoizePerSchema } from "../../../../api/kinds/schema/schema.js";
-import type { FieldFact, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
+import type { FieldFact, GoScalar, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
 import { timeOrNull } from "../../../../api/kinds/time.js";
 
 export type MergeScalar = "string" | "numeric" | "boolean" | "untyped";
@@ -113,7 +113,7 @@ export function typeOfStruct(struct: string, release = DEFAULT_RELEASE): MergeTy
   const always: StructField[] = [];
   const map = { atomic: fact.mapType === "atomic", fields, of: fact.fields.length === 0 ? DEDUCED : undefined, always };
   const type: MergeType = { name: struct, map, go: true };
-  // registered before its fields are compiled, because types may be recursive
+  // Cache the type before compiling its fields, because types may be recursive.
   structs.set(struct, type);
   for (const declaredField of fact.fields) {
     const releaseField = fieldInRelease(release, struct, declaredField);
@@ -188,26 +188,29 @@ function isEmptyContainer(value: unknown): boolean {
   return true;
 }
 
+type GoFieldNormalizer = (value: unknown) => unknown;
+
 /**
- * Returns a function that normalizes a field's value as Go's JSON encoder would. Source: structured-merge-diff
- * value/structreflect.go, which follows encoding/json.
+ * Normalizes a slice or map. Go omits an empty one if the field is `omitempty`, and otherwise writes a nil one as null.
  */
-function createNormalizer(field: FieldFact): (value: unknown) => unknown {
-  const { type } = field;
-  if (field.pointer) return field.omitempty ? (value) => value ?? undefined : (value) => value ?? null;
-  if (type.k === "list" || type.k === "map" || (type.k === "scalar" && type.name === "bytes")) {
-    if (!field.omitempty) return (value) => value ?? null;
-    return (value) =>
-      value === null || value === undefined || value === "" || isEmptyContainer(value) ? undefined : value;
-  }
-  if (type.k === "scalar") {
-    const zero = type.name === "string" ? "" : type.name === "bool" ? false : 0;
-    if (field.omitempty) return (value) => (value === zero || value === null ? undefined : value);
-    return (value) => value ?? zero;
-  }
-  if (field.omitzero) return (value) => (value === null || isEmptyContainer(value) ? undefined : value);
-  if (type.k === "struct") return (value) => value ?? EMPTY_STRUCT;
-  switch (type.name) {
+function collectionNormalizer(field: FieldFact): GoFieldNormalizer {
+  if (!field.omitempty) return (value) => value ?? null;
+  return (value) =>
+    value === null || value === undefined || value === "" || isEmptyContainer(value) ? undefined : value;
+}
+
+function scalarNormalizer(field: FieldFact, zero: "" | false | 0): GoFieldNormalizer {
+  if (field.omitempty) return (value) => (value === zero || value === null ? undefined : value);
+  return (value) => value ?? zero;
+}
+
+function scalarZero(name: GoScalar): "" | false | 0 {
+  if (name === "string") return "";
+  return name === "bool" ? false : 0;
+}
+
+function specialNormalizer(name: GoSpecial): GoFieldNormalizer {
+  switch (name) {
     case "Quantity":
       return (value) => value ?? "0";
     case "IntOrString":
@@ -217,9 +220,26 @@ function createNormalizer(field: FieldFact): (value: unknown) => unknown {
     case "Time":
     case "MicroTime":
       return (value) => timeOrNull(value as string | undefined);
+    case "RawExtension":
+      return (value) => value ?? null;
     default:
-      return type.name === "RawExtension" ? (value) => value ?? null : identity;
+      return identity;
   }
+}
+
+/**
+ * Returns a function that normalizes a field's value as Go's JSON encoder would. Source: structured-merge-diff
+ * value/structreflect.go, which follows encoding/json.
+ */
+function createNormalizer(field: FieldFact): GoFieldNormalizer {
+  const { type } = field;
+  if (field.pointer) return field.omitempty ? (value) => value ?? undefined : (value) => value ?? null;
+  if (type.k === "list" || type.k === "map" || (type.k === "scalar" && type.name === "bytes"))
+    return collectionNormalizer(field);
+  if (type.k === "scalar") return scalarNormalizer(field, scalarZero(type.name));
+  if (field.omitzero) return (value) => (value === null || isEmptyContainer(value) ? undefined : value);
+  if (type.k === "struct") return (value) => value ?? EMPTY_STRUCT;
+  return specialNormalizer(type.name);
 }
 
 const baseTypes = new WeakMap<MergeType, MergeType>();

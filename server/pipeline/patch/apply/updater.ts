@@ -3,6 +3,7 @@ import { sameJson } from "../../../../api/kinds/go-fmt.js";
 import { type Comparison, compare, isSame } from "./compare.js";
 import {
   difference,
+  EMPTY,
   ensureNamedFields,
   type FieldSet,
   type FieldSetPath,
@@ -57,17 +58,25 @@ export class FieldConflictsError extends Error {
  * Removes the fields that a write changed or deleted from every manager except `writerId`. Changing another manager's
  * field is a conflict, unless `force` is set. Modifies `managed`.
  */
-function updateOwnership(managed: ManagedFields, writerId: string, changesIn: DiffInVersion, force: boolean): void {
+function updateOwnership(
+  managed: ManagedFields,
+  changesIn: DiffInVersion,
+  { writerId, force }: { writerId?: string; force: boolean },
+): void {
   const conflicts: Conflict[] = [];
-  const managerUpdates: [string, Manager | undefined][] = [];
-  for (const id of force ? managed.keys() : [...managed.keys()].sort()) {
+  const managerUpdates: [id: string, manager: Manager][] = [];
+  // Conflicts are reported in the order of their managers' identifiers.
+  const ids = force ? managed.keys() : [...managed.keys()].sort();
+  for (const id of ids) {
     if (id === writerId) continue;
     const manager = managed.get(id) as Manager;
     const comparison = changesIn(manager.apiVersion);
     if (!comparison) {
-      managerUpdates.push([id, undefined]);
+      // The manager's API version is gone, so it loses all its fields.
+      managerUpdates.push([id, { ...manager, set: EMPTY }]);
       continue;
     }
+
     const lostFields = intersection(manager.set, union(comparison.modified, comparison.added));
     if (!isEmpty(lostFields) && !force) {
       iterate(lostFields, (path) => conflicts.push({ id, manager, path: path.slice() }));
@@ -77,11 +86,15 @@ function updateOwnership(managed: ManagedFields, writerId: string, changesIn: Di
     if (kept !== manager.set) managerUpdates.push([id, { ...manager, set: kept, source: undefined }]);
   }
   if (conflicts.length) throw new FieldConflictsError(conflicts);
-  for (const [id, manager] of managerUpdates) {
-    if (manager) managed.set(id, manager);
-    else managed.delete(id);
+
+  for (const [id, manager] of managerUpdates) managed.set(id, manager);
+  dropEmptyManagers(managed);
+}
+
+function dropEmptyManagers(managed: ManagedFields): void {
+  for (const [id, manager] of managed) {
+    if (isEmpty(manager.set)) managed.delete(id);
   }
-  for (const [id, manager] of managed) if (isEmpty(manager.set)) managed.delete(id);
 }
 
 /**
@@ -93,15 +106,19 @@ export function updateOwnershipAfterWrite(
   changes: Comparison,
   apiVersion: string,
   filter: FieldFilter,
-  other: DiffInVersion,
+  changesInOtherVersion: DiffInVersion,
 ): FieldSet {
   const filteredChanges = filterComparison(changes, filter);
+  const changesIn: DiffInVersion = (version) =>
+    version === apiVersion ? filteredChanges : changesInOtherVersion(version);
   if (isSame(filteredChanges)) {
-    for (const [id, manager] of managed)
-      if (isEmpty(manager.set) || (manager.apiVersion !== apiVersion && !other(manager.apiVersion))) managed.delete(id);
+    // No field changes its owner. Only drop the managers that own nothing, or whose API version is gone.
+    for (const [id, manager] of managed) {
+      if (isEmpty(manager.set) || !changesIn(manager.apiVersion)) managed.delete(id);
+    }
     return filteredChanges.modified;
   }
-  updateOwnership(managed, "", (version) => (version === apiVersion ? filteredChanges : other(version)), true);
+  updateOwnership(managed, changesIn, { force: true });
   return union(filteredChanges.modified, filteredChanges.added);
 }
 
@@ -144,17 +161,15 @@ export function applyConfiguration(step: ApplyStep): unknown {
     set,
     time: last?.time,
   });
+
   const next =
     step.pruneAcross && last
       ? withErrorContext("failed to prune fields", () => step.pruneAcross?.(merged, managed, last))
       : prune(type, merged, managed, set, last?.set);
+
   const changes = filterComparison(compare(type, live, next), filter);
-  updateOwnership(
-    managed,
-    id,
-    (version) => (version === apiVersion ? changes : step.other(version, live, next)),
-    step.force,
-  );
+  const changesIn: DiffInVersion = (version) => (version === apiVersion ? changes : step.other(version, live, next));
+  updateOwnership(managed, changesIn, { writerId: id, force: step.force });
   return sameJson(live, next) ? undefined : next;
 }
 
@@ -169,17 +184,20 @@ function prune(
   appliedSet: FieldSet,
   lastSet: FieldSet | undefined,
 ): unknown {
-  // the configuration dropped no field, so there is nothing to prune
+  // If the configuration dropped no field, there is nothing to prune.
   if (!lastSet || isEmpty(lastSet) || isEmpty(difference(lastSet, appliedSet))) return merged;
+
   // 1. Remove everything that the manager applied last time.
   const last = ensureNamedFields(lastSet, type);
   let pruned = removeItems(type, merged, last);
+
   // 2. Add back the fields that any manager still owns.
   const mergedSet = ensureNamedFields(toFieldSet(type, merged), type);
   let owned: FieldSet = appliedSet;
   for (const manager of managed.values()) owned = union(owned, manager.set);
   const kept = union(ensureNamedFields(toFieldSet(type, pruned), type), ensureNamedFields(owned, type));
   pruned = removeItems(type, merged, difference(mergedSet, kept));
+
   // 3. Of the fields that are now missing, remove only those that the last configuration contained.
   const prunedSet = ensureNamedFields(toFieldSet(type, pruned), type);
   return removeItems(type, merged, intersection(difference(mergedSet, prunedSet), last));

@@ -13,21 +13,22 @@ export type PatchDocument = Record<string, unknown>;
 /** Classifies a value as scalar, list or map. Returns undefined if it is null, absent or not allowed by the type. */
 export function formOf(type: MergeType, value: unknown): ValueForm | undefined {
   if (value === undefined || value === null) return undefined;
-  if (Array.isArray(value)) return type.list ? "list" : undefined;
-  if (value instanceof RawText) {
-    if (value.isArray) return type.list ? "list" : undefined;
-    return type.map ? "map" : undefined;
-  }
-  if (typeof value === "object") return type.map ? "map" : undefined;
-  return type.scalar ? "scalar" : undefined;
+  if (typeof value !== "object") return type.scalar ? "scalar" : undefined;
+  const isList = Array.isArray(value) || (value instanceof RawText && value.isArray);
+  if (isList) return type.list ? "list" : undefined;
+  return type.map ? "map" : undefined;
 }
 
 /**
  * Classifies a value as scalar, list or map, falling back to the first that its type allows. Source: typed/helpers.go
  * handleAtom.
  */
-export const formOrDefault = (type: MergeType, value: unknown): ValueForm =>
-  formOf(type, value) ?? (type.map ? "map" : type.scalar ? "scalar" : "list");
+export function formOrDefault(type: MergeType, value: unknown): ValueForm {
+  const form = formOf(type, value);
+  if (form) return form;
+  if (type.map) return "map";
+  return type.scalar ? "scalar" : "list";
+}
 
 /** Whether a type allows more than one of scalar, list and map. */
 export const allowsSeveralForms = (type: MergeType): boolean =>
@@ -38,16 +39,22 @@ class ItemError extends Error {}
 
 /** Returns the path element of an item in a keyed list or set. Source: typed/helpers.go listItemToPathElement. */
 export function itemElement(list: ListType, item: unknown): string {
-  if (list.keys.length === 0) {
-    if (isObject(item)) throw new ItemError("associative list without keys has an element that's a map type");
-    if (Array.isArray(item)) throw new ItemError("not supported: associative list with lists as elements");
-    if (item === null || item === undefined)
-      throw new ItemError("associative list without keys has an element that's an explicit null");
-    return valueElement(item);
-  }
+  return list.keys.length === 0 ? setItemElement(item) : keyedItemElement(list, item);
+}
+
+function setItemElement(item: unknown): string {
+  if (isObject(item)) throw new ItemError("associative list without keys has an element that's a map type");
+  if (Array.isArray(item)) throw new ItemError("not supported: associative list with lists as elements");
+  if (item === null || item === undefined)
+    throw new ItemError("associative list without keys has an element that's an explicit null");
+  return valueElement(item);
+}
+
+function keyedItemElement(list: ListType, item: unknown): string {
   if (item === null || item === undefined)
     throw new ItemError("associative list with keys may not have a null element");
   if (!isObject(item)) throw new ItemError("associative list with keys may not have non-map elements");
+
   const fields: (readonly [string, unknown])[] = [];
   for (const key of list.keys) {
     const value = item[key];
@@ -71,37 +78,44 @@ export const fieldType = (map: MapType, name: string): MergeType | undefined => 
 
 const NO_FIELDS: readonly StructField[] = [];
 
+/** Returns a field's value as Go would serialize it. Only the fields of Go structs are affected. */
+const normalizeField = (field: StructField | undefined, value: unknown): unknown =>
+  field?.view ? field.view(value) : value;
+
 /** Whether two values are equal under a type; absent and zero fields of Go structs are equal. */
 export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (Array.isArray(a)) {
-    if (!Array.isArray(b) || a.length !== b.length) return false;
-    const itemType = type?.list?.of;
-    for (let i = 0; i < a.length; i++) if (!sameValue(itemType, a[i], b[i])) return false;
-    return true;
-  }
+  if (Array.isArray(a)) return Array.isArray(b) && sameItems(type?.list?.of, a, b);
   if (Array.isArray(b)) return false;
   const map = type?.map;
   if (!map || a instanceof RawText || b instanceof RawText) return sameJson(a, b);
-  const left = a as PatchDocument;
-  const right = b as PatchDocument;
+  return sameFields(map, a as PatchDocument, b as PatchDocument);
+}
+
+function sameItems(itemType: MergeType | undefined, left: readonly unknown[], right: readonly unknown[]): boolean {
+  if (left.length !== right.length) return false;
+  for (let i = 0; i < left.length; i++) {
+    if (!sameValue(itemType, left[i], right[i])) return false;
+  }
+  return true;
+}
+
+function sameFields(map: MapType, left: PatchDocument, right: PatchDocument): boolean {
   for (const name in left) {
     const leftValue = left[name];
     const rightValue = getOwnValue(right, name);
     if (leftValue === rightValue) continue;
     const field = map.fields.get(name);
-    const leftNormalized = field?.view ? field.view(leftValue) : leftValue;
-    const rightNormalized = field?.view ? field.view(rightValue) : rightValue;
-    if (leftNormalized !== rightNormalized && !sameValue(field?.type ?? map.of, leftNormalized, rightNormalized))
+    if (!sameValue(field?.type ?? map.of, normalizeField(field, leftValue), normalizeField(field, rightValue)))
       return false;
   }
+
+  // Compare the fields that only `right` has with an absent value.
   for (const name in right) {
     if (getOwnValue(left, name) !== undefined) continue;
     const field = map.fields.get(name);
-    const leftNormalized = field?.view ? field.view(undefined) : undefined;
-    const rightNormalized = field?.view ? field.view(right[name]) : right[name];
-    if (leftNormalized !== rightNormalized && !sameValue(field?.type ?? map.of, leftNormalized, rightNormalized))
+    if (!sameValue(field?.type ?? map.of, normalizeField(field, undefined), normalizeField(field, right[name])))
       return false;
   }
   return true;
@@ -113,35 +127,38 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
  */
 export function goView(type: MergeType | undefined, value: unknown): unknown {
   if (typeof value !== "object" || value === null || !type || value instanceof RawText) return value;
-  if (Array.isArray(value)) {
-    const itemType = type.list?.of;
-    if (!itemType) return value;
-    let result: unknown[] | undefined;
-    for (let i = 0; i < value.length; i++) {
-      const item = goView(itemType, value[i]);
-      if (item === value[i]) continue;
-      result ??= value.slice();
-      result[i] = item;
-    }
-    return result ?? value;
+  if (Array.isArray(value)) return type.list?.of ? goViewOfItems(type.list.of, value) : value;
+  return type.map ? goViewOfFields(type.map, value as PatchDocument) : value;
+}
+
+function goViewOfItems(itemType: MergeType, items: unknown[]): unknown[] {
+  let result: unknown[] | undefined;
+  for (let i = 0; i < items.length; i++) {
+    const normalized = goView(itemType, items[i]);
+    if (normalized === items[i]) continue;
+    result ??= items.slice();
+    result[i] = normalized;
   }
-  const map = type.map;
-  if (!map) return value;
-  const object = value as PatchDocument;
+  return result ?? items;
+}
+
+function goViewOfFields(map: MapType, object: PatchDocument): PatchDocument {
   let result: PatchDocument | undefined;
   for (const name in object) {
     const field = map.fields.get(name);
     const raw = object[name];
-    const normalized = goView(field?.type ?? map.of, field?.view ? field.view(raw) : raw);
+    const normalized = goView(field?.type ?? map.of, normalizeField(field, raw));
     if (normalized === raw) continue;
     result ??= { ...object };
     if (normalized === undefined) delete result[name];
     else setOwnProperty(result, name, normalized);
   }
+
+  // Add the missing fields that Go always writes.
   for (const field of map.always ?? NO_FIELDS) {
     if (object[field.name] !== undefined) continue;
     result ??= { ...object };
     result[field.name] = goView(field.type, field.view?.(undefined));
   }
-  return result ?? value;
+  return result ?? object;
 }

@@ -28,24 +28,24 @@ function collect(type: MergeType, value: unknown, path: string[], builder: Field
     }
     case "map": {
       const map = type.map as MapType;
-      if (map.atomic) {
-        builder.insert(path);
-        return;
-      }
-      if (!isObject(value)) return;
-      for (const [name, child] of Object.entries(value)) {
-        if (child === undefined) continue;
-        const memberType = fieldType(map, name);
-        if (!memberType) continue;
-        path.push(fieldElement(name));
-        collect(memberType, child, path, builder);
-        // A null, an empty map or an undeclared key gets its own path in the set. Any other struct is represented only
-        // by the paths of its fields.
-        if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name))
-          builder.insert(path);
-        path.pop();
-      }
+      if (map.atomic) builder.insert(path);
+      else if (isObject(value)) collectFields(map, value, path, builder);
     }
+  }
+}
+
+function collectFields(map: MapType, value: PatchDocument, path: string[], builder: FieldSetBuilder): void {
+  for (const [name, child] of Object.entries(value)) {
+    if (child === undefined) continue;
+    const memberType = fieldType(map, name);
+    if (!memberType) continue;
+    path.push(fieldElement(name));
+    collect(memberType, child, path, builder);
+    // A null, an empty map or an undeclared key gets its own path in the set. Any other struct is represented only
+    // by the paths of its fields.
+    if (child === null || (isObject(child) && Object.keys(child).length === 0) || !map.fields.has(name))
+      builder.insert(path);
+    path.pop();
   }
 }
 
@@ -97,6 +97,7 @@ export function validate(
 }
 
 function check(type: MergeType, value: unknown, path: string, rules: TypeRules, errors: TypeValidationError[]): void {
+  if (value === null || value === undefined) return;
   switch (formOrDefault(type, value)) {
     case "scalar": {
       const message = checkScalar(type.scalar as MergeScalar, value);
@@ -104,29 +105,33 @@ function check(type: MergeType, value: unknown, path: string, rules: TypeRules, 
       return;
     }
     case "list":
-      if (value === null || value === undefined) return;
       if (!Array.isArray(value)) errors.push({ path, message: `expected list, got &{${goPlain(value)}}` });
       else checkItems(type.list as ListType, value, path, rules, errors);
       return;
-    case "map": {
-      if (value === null || value === undefined) return;
-      if (!isObject(value)) {
-        errors.push({ path, message: `expected map, got &{${goPlain(value)}}` });
-        return;
-      }
-      const map = type.map as MapType;
-      for (const [name, child] of Object.entries(value)) {
-        if (child === undefined) continue;
-        const memberType = fieldType(map, name);
-        if (!memberType || rules.isUndeclared?.(value, name)) {
-          errors.push({ path: `${path}.${name}`, message: "field not declared in schema" });
-          return;
-        }
-        // Skip the recursive call for valid scalars, which are the common case, to avoid building their path strings.
-        if (typeof child === "object" || !memberType.scalar || checkScalar(memberType.scalar, child))
-          check(memberType, child, `${path}.${name}`, rules, errors);
-      }
+    case "map":
+      if (!isObject(value)) errors.push({ path, message: `expected map, got &{${goPlain(value)}}` });
+      else checkFields(type.map as MapType, value, path, rules, errors);
+  }
+}
+
+/** Checks the fields of a map, and stops at the first undeclared one. */
+function checkFields(
+  map: MapType,
+  value: PatchDocument,
+  path: string,
+  rules: TypeRules,
+  errors: TypeValidationError[],
+): void {
+  for (const [name, child] of Object.entries(value)) {
+    if (child === undefined) continue;
+    const memberType = fieldType(map, name);
+    if (!memberType || rules.isUndeclared?.(value, name)) {
+      errors.push({ path: `${path}.${name}`, message: "field not declared in schema" });
+      return;
     }
+    // Skip the recursive call for valid scalars, which are the common case, to avoid building their path strings.
+    if (typeof child === "object" || !memberType.scalar || checkScalar(memberType.scalar, child))
+      check(memberType, child, `${path}.${name}`, rules, errors);
   }
 }
 
@@ -177,41 +182,42 @@ export function checkScalar(scalar: MergeScalar, value: unknown): string | undef
 }
 
 /**
- * Returns a value without the paths in `removed`. As upstream, containers that become empty turn into null. Source:
- * typed/remove.go.
+ * Returns a value without the paths in `removed`. As upstream, a list or map becomes null if it is atomic or ends up
+ * empty. Source: typed/remove.go.
  */
 export function removeItems(type: MergeType, value: unknown, removed: FieldSet): unknown {
   switch (formOrDefault(type, value)) {
     case "scalar":
       return value;
-    case "list": {
-      if (!Array.isArray(value)) return null;
-      const list = type.list as ListType;
-      // as upstream, atomic and empty values become null
-      if (list.atomic || value.length === 0) return null;
-      const result: unknown[] = [];
-      for (const item of value) {
-        const element = itemElement(list, item);
-        if (removed.members.has(element)) continue;
-        const inner = subtree(removed, element);
-        result.push(isEmpty(inner) ? item : removeItems(list.of, item, inner));
-      }
-      return result.length ? result : null;
-    }
-    case "map": {
-      if (!isObject(value)) return null;
-      const map = type.map as MapType;
-      if (map.atomic || Object.keys(value).length === 0) return null;
-      const result: PatchDocument = {};
-      for (const [name, child] of Object.entries(value)) {
-        if (child === undefined) continue;
-        const element = fieldElement(name);
-        if (removed.members.has(element)) continue;
-        const inner = subtree(removed, element);
-        const memberType = fieldType(map, name);
-        setOwnProperty(result, name, isEmpty(inner) || !memberType ? child : removeItems(memberType, child, inner));
-      }
-      return Object.keys(result).length ? result : null;
-    }
+    case "list":
+      return Array.isArray(value) ? removeFromList(type.list as ListType, value, removed) : null;
+    case "map":
+      return isObject(value) ? removeFromMap(type.map as MapType, value, removed) : null;
   }
+}
+
+function removeFromList(list: ListType, value: readonly unknown[], removed: FieldSet): unknown[] | null {
+  if (list.atomic) return null;
+  const result: unknown[] = [];
+  for (const item of value) {
+    const element = itemElement(list, item);
+    if (removed.members.has(element)) continue;
+    const inner = subtree(removed, element);
+    result.push(isEmpty(inner) ? item : removeItems(list.of, item, inner));
+  }
+  return result.length ? result : null;
+}
+
+function removeFromMap(map: MapType, value: PatchDocument, removed: FieldSet): PatchDocument | null {
+  if (map.atomic) return null;
+  const result: PatchDocument = {};
+  for (const [name, child] of Object.entries(value)) {
+    if (child === undefined) continue;
+    const element = fieldElement(name);
+    if (removed.members.has(element)) continue;
+    const inner = subtree(removed, element);
+    const memberType = fieldType(map, name);
+    setOwnProperty(result, name, isEmpty(inner) || !memberType ? child : removeItems(memberType, child, inner));
+  }
+  return Object.keys(result).length ? result : null;
 }

@@ -18,17 +18,26 @@ const matches =
 
 const isIPv6: FormatCheck = (text) => text.includes(":") && parseIPSloppy(text)?.leadingZeros === false;
 
-/** Accepts an absolute URL, `*`, or a path without control characters and invalid percent escapes. Escapes in the query are not checked. Source: net/url ParseRequestURI, which has no fragments. */
+/**
+ * Accepts an absolute URL, `*`, or a path without control characters and invalid percent escapes. Source: net/url
+ * ParseRequestURI, which has no fragments.
+ */
 function isRequestURI(text: string): boolean {
-  if (text.startsWith("/"))
+  if (text.startsWith("/")) {
+    // Escapes in the query are not checked, so remove its percent signs.
+    const checkedText = text.replace(/\?.*/s, (query) => query.replaceAll("%", ""));
     // biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must find control characters
-    return !/[\x00-\x1f\x7f]|%(?![0-9a-fA-F]{2})/.test(text.replace(/\?.*/s, (query) => query.replaceAll("%", "")));
+    return !/[\x00-\x1f\x7f]|%(?![0-9a-fA-F]{2})/.test(checkedText);
+  }
   if (text === "*") return true;
   const url = parseURL(text.replaceAll("#", "%23"));
   return !("error" in url) && url.scheme !== "";
 }
 
-/** Builds the hostname pattern lazily, because V8 compiles its Unicode classes slowly and few schemas need it. */
+/**
+ * Matches a single label, or several labels of which the last has only letters. The pattern is built lazily, because V8
+ * compiles its Unicode classes slowly and few schemas need it.
+ */
 const hostname = (): RegExp =>
   /^(?:[a-zA-Z0-9\p{S}\p{L}](?:-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?|(?:[a-zA-Z0-9\p{S}\p{L}](?:[a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?\.)+[a-zA-Z\p{L}]{2,63})$/u;
 const isHostname: FormatCheck = (text) =>
@@ -36,6 +45,7 @@ const isHostname: FormatCheck = (text) =>
 
 /** An RFC 5322 atom character: anything but spaces, control characters and specials. */
 const ATOM = '[^\\x00-\\x20\\x7f()<>[\\]:;@\\\\,".]';
+/** A non-empty string in double quotes, with backslash escapes. */
 const QUOTED = '"(?:[^"\\\\\\x00-\\x08\\x0a-\\x1f\\x7f]|\\\\[^\\x00-\\x08\\x0a-\\x1f\\x7f])+"';
 /** Matches `local@domain` or `local@[IP]`, and captures the IP address. */
 const ADDR_SPEC = `[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|${QUOTED})@[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|\\[([^[\\]\\\\]+)\\])`;
@@ -75,7 +85,8 @@ function isDate(text: string): boolean {
   if (year === undefined || month === undefined || day === undefined) return false;
   // Day 0 of the next month is the last day of this one. Date.UTC would read the years 0 to 99 as 19xx, so use an
   // equivalent year from 2000 on: leap years repeat every 400 years.
-  return month >= 1 && month <= 12 && day >= 1 && day <= new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+  const daysInMonth = new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
+  return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth;
 }
 
 function isDateTime(text: string): boolean {
@@ -90,16 +101,17 @@ const digitsOf = (text: string): number[] => [...text].map(Number);
 function isISBN10(text: string): boolean {
   const digits = text.replace(/[\t\n\f\r -]+/g, "");
   if (!/^\d{9}[\dX]$/.test(digits)) return false;
+  // Each digit is weighted by its position, and `X` stands for 10.
   const sum = [...digits].reduce((total, char, i) => total + (i + 1) * (char === "X" ? 10 : Number(char)), 0);
   return sum % 11 === 0;
 }
 
 function isISBN13(text: string): boolean {
   const digits = text.replace(/[\t\n\f\r -]+/g, "");
-  return (
-    /^\d{13}$/.test(digits) &&
-    digitsOf(digits).reduce((total, digit, i) => total + digit * (i % 2 ? 3 : 1), 0) % 10 === 0
-  );
+  if (!/^\d{13}$/.test(digits)) return false;
+  // The weights of the digits alternate between 1 and 3.
+  const sum = digitsOf(digits).reduce((total, digit, i) => total + digit * (i % 2 ? 3 : 1), 0);
+  return sum % 10 === 0;
 }
 
 /** The prefixes and lengths of Visa, Mastercard, Discover, American Express, Diners Club and JCB numbers. */

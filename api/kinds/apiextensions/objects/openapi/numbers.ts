@@ -59,39 +59,22 @@ export function checkNumber(
     report.add(generalError(rangeText(description, type as string, format, path)));
     return false;
   };
+
   checkRange("Checked", value);
   const { multipleOf, minimum, maximum } = props;
   // An integer is compared with its limits as an int64, unless a limit is invalid for the schema's type.
   const isInteger = isInt(value);
   if (multipleOf !== undefined) {
     const isFactorValid = checkRange("MultipleOf", multipleOf);
-    checkMultiple(value, multipleOf, isFactorValid && isInteger, path, report);
+    checkMultiple(toCommonType(value, multipleOf, isFactorValid && isInteger), path, report);
   }
   if (minimum !== undefined) {
     const isLimitValid = checkRange("Minimum boundary", minimum);
-    const [actual, limit, formatNumber] = toCommonType(value, minimum, isLimitValid && isInteger);
-    const exclusive = props.exclusiveMinimum === true;
-    if (exclusive ? actual <= limit : actual < limit)
-      report.add(
-        constraintError(
-          path,
-          formatNumber(actual),
-          `be greater than ${exclusive ? "" : "or equal to "}${formatNumber(limit).text}`,
-        ),
-      );
+    checkMinimum(toCommonType(value, minimum, isLimitValid && isInteger), props, path, report);
   }
   if (maximum !== undefined) {
     const isLimitValid = checkRange("Maximum boundary", maximum);
-    const [actual, limit, formatNumber] = toCommonType(value, maximum, isLimitValid && isInteger);
-    const exclusive = props.exclusiveMaximum === true;
-    if (exclusive ? actual >= limit : actual > limit)
-      report.add(
-        constraintError(
-          path,
-          formatNumber(actual),
-          `be less than ${exclusive ? "" : "or equal to "}${formatNumber(limit).text}`,
-        ),
-      );
+    checkMaximum(toCommonType(value, maximum, isLimitValid && isInteger), props, path, report);
   }
 }
 
@@ -99,27 +82,58 @@ type NumberFormatter = (value: number | bigint) => PrintedValue;
 const intText: NumberFormatter = (value) => new PrintedValue(String(value));
 const floatText: NumberFormatter = (value) => new PrintedValue(goFloat(Number(value)));
 
-/** Converts a value and its limit to a common type, int64 or float, and returns them with that type's formatter. */
-const toCommonType = (
-  value: number | bigint,
-  limit: number,
-  asInt: boolean,
-): [number | bigint, number | bigint, NumberFormatter] =>
-  asInt ? [value, Number.isSafeInteger(limit) ? limit : toInt64(limit), intText] : [Number(value), limit, floatText];
+/** A value and the schema's limit or factor, converted to a common type: int64 or float64. */
+interface ConstraintOperands {
+  readonly actual: number | bigint;
+  readonly limit: number | bigint;
+  readonly isInt64: boolean;
+  readonly formatNumber: NumberFormatter;
+}
 
-function checkMultiple(
-  value: number | bigint,
-  multipleOf: number,
-  asInt: boolean,
+function toCommonType(value: number | bigint, limit: number, isInt64: boolean): ConstraintOperands {
+  if (!isInt64) return { actual: Number(value), limit, isInt64, formatNumber: floatText };
+  return { actual: value, limit: Number.isSafeInteger(limit) ? limit : toInt64(limit), isInt64, formatNumber: intText };
+}
+
+function checkMinimum(
+  { actual, limit, formatNumber }: ConstraintOperands,
+  props: JSONSchemaProps,
   path: string,
   report: SchemaReport,
 ): void {
-  const [actual, factor, formatNumber] = toCommonType(value, multipleOf, asInt);
-  if (factor <= 0) report.add(notPositive(path, formatNumber(factor)));
-  else if (
-    asInt
-      ? BigInt(actual) % BigInt(factor) !== 0n
-      : !isNearlyInteger(multipleOf < 1 ? (1 / multipleOf) * Number(actual) : Number(actual) / multipleOf)
-  )
+  const isExclusive = props.exclusiveMinimum === true;
+  const isTooSmall = isExclusive ? actual <= limit : actual < limit;
+  if (!isTooSmall) return;
+  const requirement = `be greater than ${isExclusive ? "" : "or equal to "}${formatNumber(limit).text}`;
+  report.add(constraintError(path, formatNumber(actual), requirement));
+}
+
+function checkMaximum(
+  { actual, limit, formatNumber }: ConstraintOperands,
+  props: JSONSchemaProps,
+  path: string,
+  report: SchemaReport,
+): void {
+  const isExclusive = props.exclusiveMaximum === true;
+  const isTooLarge = isExclusive ? actual >= limit : actual > limit;
+  if (!isTooLarge) return;
+  const requirement = `be less than ${isExclusive ? "" : "or equal to "}${formatNumber(limit).text}`;
+  report.add(constraintError(path, formatNumber(actual), requirement));
+}
+
+const isFloatMultiple = (value: number, factor: number): boolean =>
+  isNearlyInteger(factor < 1 ? (1 / factor) * value : value / factor);
+
+function checkMultiple(
+  { actual, limit: factor, isInt64, formatNumber }: ConstraintOperands,
+  path: string,
+  report: SchemaReport,
+): void {
+  if (factor <= 0) {
+    report.add(notPositive(path, formatNumber(factor)));
+    return;
+  }
+  const isMultiple = isInt64 ? BigInt(actual) % BigInt(factor) === 0n : isFloatMultiple(Number(actual), Number(factor));
+  if (!isMultiple)
     report.add(constraintError(path, formatNumber(actual), `be a multiple of ${formatNumber(factor).text}`));
 }

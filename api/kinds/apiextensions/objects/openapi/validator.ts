@@ -60,6 +60,12 @@ function knownFormat({ type, format = "", "x-kubernetes-int-or-string": intOrStr
   return "";
 }
 
+/** Returns the JSON types that a schema allows. The list is empty if the schema does not restrict the type. */
+function allowedTypes(props: JSONSchemaProps): string[] {
+  if (props["x-kubernetes-int-or-string"]) return ["integer", "string"];
+  return props.type ? [props.type] : [];
+}
+
 /** Looks up an own property, ignoring Object.prototype. */
 const propertySchema = (
   schemas: Readonly<Record<string, JSONSchemaProps>> | undefined,
@@ -78,7 +84,7 @@ class SchemaValidator {
 
   constructor(private readonly props: JSONSchemaProps) {
     const { type, properties, allOf, anyOf, oneOf, not } = props;
-    this.types = props["x-kubernetes-int-or-string"] ? ["integer", "string"] : type ? [type] : [];
+    this.types = allowedTypes(props);
     this.format = isForDefaults(props) ? (props.format ?? "") : knownFormat(props);
     this.formatTest = this.format ? formatTest(this.format) : undefined;
     this.enumTest = props.enum?.length ? enumTest(props.enum) : undefined;
@@ -104,24 +110,22 @@ class SchemaValidator {
     const valueType = typeOf(value);
     const { props, types, format } = this;
     if (valueType === NULL) {
-      if (types.length > 0 && !props.nullable) report.add(wrongType(path, types.join(","), "null"));
-      else report.matches++;
+      this.checkNull(path, report);
       this.checkEnum(value, path, report);
       return;
     }
+
     if (types.length > 0 || format) {
       this.checkType(value, valueType, path, report);
       report.matches++;
     }
     if (this.hasAlternatives) checkAlternatives(props, value, path, report);
     report.matches += 2;
-    if (valueType === TEXT) {
-      this.checkText(value as string, path, report);
+
+    if (typeof value === "string") {
+      this.checkText(value, path, report);
       report.matches++;
-      if (this.formatTest) {
-        if (!this.formatTest(value as string)) report.add(wrongType(path, format, value as string));
-        report.matches++;
-      }
+      this.checkTextFormat(value, path, report);
     } else if (valueType === INTEGER || valueType === FLOAT) {
       const number = value instanceof NumberText ? value.value : (value as number | bigint);
       checkNumber(number, this.numberRules, path, report);
@@ -130,6 +134,7 @@ class SchemaValidator {
       this.checkList(value, path, report, oldValue);
       report.matches += 2;
     }
+
     this.checkEnum(value, path, report);
     report.matches++;
     if (isMap(value)) {
@@ -137,6 +142,12 @@ class SchemaValidator {
       report.matches++;
     }
     report.matches++;
+  }
+
+  private checkNull(path: string, report: SchemaReport): void {
+    const { props, types } = this;
+    if (types.length > 0 && !props.nullable) report.add(wrongType(path, types.join(","), "null"));
+    else report.matches++;
   }
 
   private checkType(value: unknown, [type, foundFormat]: ValueFormat, path: string, report: SchemaReport): void {
@@ -170,6 +181,12 @@ class SchemaValidator {
     }
   }
 
+  private checkTextFormat(text: string, path: string, report: SchemaReport): void {
+    if (!this.formatTest) return;
+    if (!this.formatTest(text)) report.add(wrongType(path, this.format, text));
+    report.matches++;
+  }
+
   private checkEnum(value: unknown, path: string, report: SchemaReport): void {
     if (this.enumTest && !this.enumTest(value)) report.add(notInEnum(path, value, this.props.enum ?? []));
   }
@@ -197,25 +214,20 @@ class SchemaValidator {
     report: SchemaReport,
     oldValue: CorrelatedValue | undefined,
   ): void {
-    const { minProperties, maxProperties, properties, required } = this.props;
-    if (minProperties !== undefined || maxProperties !== undefined) {
-      const size = Object.values(object).filter((item) => item !== undefined).length;
-      if (minProperties !== undefined && size < minProperties)
-        report.add(constraintError(path, size, `have at least ${minProperties} properties`));
-      if (maxProperties !== undefined && size > maxProperties) report.add(tooManyProperties(path, size, maxProperties));
-    }
-    if (this.props.additionalProperties === false)
-      for (const key in object)
-        if (has(object, key) && !propertySchema(properties, key)) report.add(notAllowed(path, key));
+    const { properties } = this.props;
+    this.checkPropertyCount(object, path, report);
+    if (this.props.additionalProperties === false) this.rejectAdditionalProperties(object, path, report);
+
     // Errors in the root object's apiVersion and kind are never ratcheted.
     const oldValueOf = (key: string): CorrelatedValue | undefined =>
       path === "" && (key === "kind" || key === "apiVersion") ? undefined : oldValue?.field(object, key);
     const valueSchema = valuesOf(this.props);
     if (valueSchema) {
       const validator = validatorOf(valueSchema);
-      for (const key in object)
-        if (has(object, key) && !propertySchema(properties, key))
+      for (const key in object) {
+        if (this.isAdditionalProperty(object, key))
           validator.run(object[key], `${path}.${key}`, report, oldValueOf(key));
+      }
     }
     for (const key of this.properties) {
       if (!has(object, key)) continue;
@@ -226,7 +238,34 @@ class SchemaValidator {
         oldValueOf(key),
       );
     }
-    for (const key of required ?? []) if (!has(object, key)) report.add(missing(`${path}.${key}`));
+
+    this.checkRequired(object, path, report);
+  }
+
+  /** Whether the object has this key, but the schema's `properties` do not declare it. */
+  private isAdditionalProperty(object: JsonMap, key: string): boolean {
+    return has(object, key) && !propertySchema(this.props.properties, key);
+  }
+
+  private checkPropertyCount(object: JsonMap, path: string, report: SchemaReport): void {
+    const { minProperties, maxProperties } = this.props;
+    if (minProperties === undefined && maxProperties === undefined) return;
+    const size = Object.values(object).filter((item) => item !== undefined).length;
+    if (minProperties !== undefined && size < minProperties)
+      report.add(constraintError(path, size, `have at least ${minProperties} properties`));
+    if (maxProperties !== undefined && size > maxProperties) report.add(tooManyProperties(path, size, maxProperties));
+  }
+
+  private rejectAdditionalProperties(object: JsonMap, path: string, report: SchemaReport): void {
+    for (const key in object) {
+      if (this.isAdditionalProperty(object, key)) report.add(notAllowed(path, key));
+    }
+  }
+
+  private checkRequired(object: JsonMap, path: string, report: SchemaReport): void {
+    for (const key of this.props.required ?? []) {
+      if (!has(object, key)) report.add(missing(`${path}.${key}`));
+    }
   }
 }
 
@@ -247,8 +286,9 @@ function validatePattern(pattern: string, text: string): string | undefined {
 function countRunes(text: string): number {
   let count = text.length;
   // A high surrogate followed by a low surrogate is one code point.
-  for (let i = 1; i < text.length; i++)
+  for (let i = 1; i < text.length; i++) {
     if ((text.charCodeAt(i) & 0xfc00) === 0xdc00 && (text.charCodeAt(i - 1) & 0xfc00) === 0xd800) count--;
+  }
   return count;
 }
 

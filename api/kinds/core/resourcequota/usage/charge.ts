@@ -35,6 +35,49 @@ const formatAmounts = (list: ResourceList): string =>
     .join(",");
 
 /**
+ * Selects the quotas that apply to the object. Denies the request if the object omits a value that one of them needs,
+ * or if a quota's usage is not known yet.
+ */
+function selectQuotas(
+  evaluator: QuotaEvaluator,
+  quotas: readonly ResourceQuota[],
+  { object }: QuotaRequest,
+  context: QuotaEvaluationContext,
+): ResourceQuota[] | QuotaDenial {
+  const matching: ResourceQuota[] = [];
+  for (const quota of quotas) {
+    const hard = listOf(quota.status?.hard);
+    const measuredNames = evaluator.matching(Object.keys(hard), context);
+    if (measuredNames.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
+
+    const missingValueError = evaluator.missing?.(measuredNames, object);
+    if (missingValueError !== undefined)
+      return { refused: `failed quota: ${quota.metadata.name}: ${missingValueError}` };
+    if (measuredNames.some((name) => amountOf(quota.status?.used, name) === undefined))
+      return {
+        refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measuredNames.sort().join(",")}`,
+      };
+    matching.push(quota);
+  }
+  return matching;
+}
+
+/** Returns a denial if the charge takes one of the requested resources over the quota's limit. */
+function checkLimits({ quota, used }: Charge, requested: ResourceList): QuotaDenial | undefined {
+  const hard = listOf(quota.status?.hard);
+  const exceeded = findExceededResources(maskList(used, Object.keys(requested)), hard);
+  if (exceeded.length === 0) return undefined;
+
+  const oldUsed = listOf(quota.status?.used);
+  const [requestedText, usedText, limitText] = [requested, oldUsed, hard].map((list) =>
+    formatAmounts(maskList(list, exceeded)),
+  );
+  return {
+    refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limitText}`,
+  };
+}
+
+/**
  * Returns the new usage of each quota that a write affects, or a denial. `quotas` are the quotas in the object's
  * namespace.
  */
@@ -45,24 +88,14 @@ export function chargeQuotas(
   context: QuotaEvaluationContext,
 ): Charge[] | QuotaDenial {
   if (!evaluator.handles(request)) return [];
+  const matching = selectQuotas(evaluator, quotas, request, context);
+  if ("refused" in matching) return matching;
+
   const { object, old } = request;
-  const matching: ResourceQuota[] = [];
-  for (const quota of quotas) {
-    const hard = listOf(quota.status?.hard);
-    const measuredNames = evaluator.matching(Object.keys(hard), context);
-    if (measuredNames.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
-    const missingValueError = evaluator.missing?.(measuredNames, object);
-    if (missingValueError !== undefined)
-      return { refused: `failed quota: ${quota.metadata.name}: ${missingValueError}` };
-    if (measuredNames.some((name) => amountOf(quota.status?.used, name) === undefined))
-      return {
-        refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measuredNames.sort().join(",")}`,
-      };
-    matching.push(quota);
-  }
   const usage = evaluator.usage(object, context);
   const negative = Object.keys(usage).filter((name) => signQuantity(usage[name]) < 0);
   if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
+
   // A quota that matched the old object already includes its usage, so that quota is charged only the increase.
   const increase = old ? subtractLists(usage, evaluator.usage(old, context)) : usage;
   const charges: Charge[] = [];
@@ -71,20 +104,12 @@ export function chargeQuotas(
     const delta = withoutZeros(old && coveredBy(evaluator, quota.spec, old) ? increase : usage);
     const requested = maskList(delta, Object.keys(hard));
     if (Object.keys(requested).length === 0) continue;
-    const oldUsed = listOf(quota.status?.used);
-    const used = addLists(oldUsed, requested);
+
+    const charge: Charge = { quota, used: addLists(listOf(quota.status?.used), requested) };
     // Status updates by controllers are charged, but never rejected.
-    const exceeded =
-      request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
-    if (exceeded.length > 0) {
-      const [requestedText, usedText, limitText] = [requested, oldUsed, hard].map((list) =>
-        formatAmounts(maskList(list, exceeded)),
-      );
-      return {
-        refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limitText}`,
-      };
-    }
-    charges.push({ quota, used });
+    const denial = request.subresource === "status" ? undefined : checkLimits(charge, requested);
+    if (denial) return denial;
+    charges.push(charge);
   }
   return charges;
 }

@@ -17,6 +17,13 @@ export interface QuotaResource {
   objects(): readonly ApiObject[];
 }
 
+/** Adds an object's usage of the named resources to the totals. */
+function addUsage(totals: Map<string, Quantity>, usage: ResourceList, names: readonly string[]): void {
+  for (const name of names) {
+    if (usage[name] !== undefined) totals.set(name, addQuantity(totals.get(name) ?? ZERO, usage[name]));
+  }
+}
+
 /** Computes the usage of each resource in `spec.hard` that has an evaluator. */
 export function calculateUsage(
   spec: Partial<ResourceQuotaSpec>,
@@ -29,12 +36,11 @@ export function calculateUsage(
   for (const { evaluator, objects } of resources) {
     const names = evaluator.matching(hard, context);
     if (names.length === 0) continue;
-    for (const name of names) if (!used.has(name)) used.set(name, ZERO);
+    for (const name of names) {
+      if (!used.has(name)) used.set(name, ZERO);
+    }
     for (const object of objects()) {
-      if (!coveredBy(evaluator, spec, object)) continue;
-      const usage = evaluator.usage(object, context);
-      for (const name of names)
-        if (usage[name] !== undefined) used.set(name, addQuantity(used.get(name) as Quantity, usage[name]));
+      if (coveredBy(evaluator, spec, object)) addUsage(used, evaluator.usage(object, context), names);
     }
   }
   return Object.fromEntries([...used].map(([name, amount]) => [name, formatQuantity(amount)]));

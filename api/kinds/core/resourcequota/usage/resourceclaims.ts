@@ -61,9 +61,10 @@ const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & De
 function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string, number> {
   const result = new Map<string, number>();
   if (firstAvailable?.length) {
-    for (const sub of firstAvailable) {
-      const n = countDevices(sub);
-      if (n > (result.get(sub.deviceClassName ?? "") ?? 0)) result.set(sub.deviceClassName ?? "", n);
+    for (const alternative of firstAvailable) {
+      const className = alternative.deviceClassName ?? "";
+      const count = countDevices(alternative);
+      if (count > (result.get(className) ?? 0)) result.set(className, count);
     }
   } else if (exactly) result.set(exactly.deviceClassName ?? "", countDevices(exactly));
   return result;
@@ -81,6 +82,7 @@ function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): Re
   if (pod?.metadata.uid !== owner.uid) return {};
   const claimName: string | undefined = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
   if (claimName !== undefined) return claimName === name ? podUsage(pod, context.now) : {};
+
   // The pod's status does not name its claim yet. Until it does, treat the oldest of its extended resource claims as
   // that claim.
   const podClaims = context
@@ -96,23 +98,36 @@ function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): Re
   return podClaims.some(isOlder) ? {} : podUsage(pod, context.now);
 }
 
+/** Sums the devices of all of a claim's requests. Returns a quantity for each device class. */
+function totalDevicesByClass(claim: ResourceClaim): Map<string, string> {
+  const totals = new Map<string, string>();
+  for (const request of claim.spec?.devices?.requests ?? []) {
+    for (const [className, count] of devicesByClass(request))
+      totals.set(className, formatQuantity(addQuantity(totals.get(className) ?? "0", count)));
+  }
+  return totals;
+}
+
+/** Returns the quota names under which a device class counts as an extended resource. */
+function extendedQuotaNames(context: QuotaEvaluationContext, className: string): string[] {
+  if (!className) return [];
+  const extended = extendedResourceOf(context, className);
+  return [IMPLICIT_PREFIX + className, ...(extended ? [`requests.${extended}`] : [])];
+}
+
 function usage(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
   const result: Record<string, string> = { [COUNT]: "1" };
-  for (const request of claim.spec?.devices?.requests ?? [])
-    for (const [className, n] of devicesByClass(request))
-      result[className + DEVICES_SUFFIX] = formatQuantity(addQuantity(result[className + DEVICES_SUFFIX] ?? "0", n));
+  const totals = totalDevicesByClass(claim);
+  for (const [className, amount] of totals) result[className + DEVICES_SUFFIX] = amount;
+
   // Also charge the devices under their class's extended resource names, minus the amount already charged to the pod.
   // If several classes share a name, the largest amount counts.
   const charged = chargedToPod(claim, context);
-  for (const [name, amount] of Object.entries(result)) {
-    const className = name.endsWith(DEVICES_SUFFIX) ? name.slice(0, -DEVICES_SUFFIX.length) : "";
-    if (!className) continue;
-    const extended = extendedResourceOf(context, className);
-    for (const alias of [IMPLICIT_PREFIX + className, ...(extended ? [`requests.${extended}`] : [])]) {
+  for (const [className, amount] of totals) {
+    for (const alias of extendedQuotaNames(context, className)) {
       const uncharged = charged[alias] === undefined ? amount : formatQuantity(subQuantity(amount, charged[alias]));
-      if (signQuantity(uncharged) > 0)
-        result[alias] =
-          result[alias] !== undefined && compareQuantity(result[alias], uncharged) > 0 ? result[alias] : uncharged;
+      if (signQuantity(uncharged) <= 0) continue;
+      if (result[alias] === undefined || compareQuantity(uncharged, result[alias]) >= 0) result[alias] = uncharged;
     }
   }
   return result;
