@@ -100,7 +100,7 @@ function checkClause(text: string, arg: Expr, checker: Checker): number {
 }
 
 /** Checks each clause of a format string against its argument. Returns the number of arguments consumed. */
-function countArguments(text: string, args: readonly Expr[], checker: Checker): number {
+function checkClauses(text: string, args: readonly Expr[], checker: Checker): number {
   let count = 0;
   for (let i = 0; i < text.length; ) {
     if (text[i] !== "%") i++;
@@ -129,7 +129,7 @@ export function validateFormat(expr: Expr, checker: Checker, source: CelSource):
   if (list?.kind !== "list") return;
   try {
     // Upstream scans the format string byte by byte, so convert it to one character per UTF-8 byte.
-    const count = countArguments(
+    const count = checkClauses(
       Buffer.from(String(expr.target.value), "utf8").toString("latin1"),
       list.elements,
       checker,

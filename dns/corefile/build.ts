@@ -37,12 +37,12 @@ function withPluginAndFile(error: unknown, plugin: string, file: string): unknow
  */
 export async function buildBlocks(
   blocks: readonly ServerBlock[],
-  parts: Omit<SetupContext, "block">,
+  sharedContext: Omit<SetupContext, "block">,
   { registry = PLUGINS as Registry, file = "Corefile" } = {},
 ): Promise<BuiltBlock[]> {
   rejectUnknownDirectives(blocks, registry, file);
 
-  const built = blocks.map((block) => ({ block, context: { ...parts, block }, plugins: [] as DnsPlugin[] }));
+  const built = blocks.map((block) => ({ block, context: { ...sharedContext, block }, plugins: [] as DnsPlugin[] }));
   for (const [name, load] of Object.entries(registry)) {
     for (const { block, context, plugins } of built) {
       const occurrences = block.directives.filter((directive) => directive.name === name);

@@ -13,7 +13,7 @@ const MAX_IMPORTS = 10_000;
 const DNS_PORT = 53;
 
 const countLineBreaks = (token: CorefileToken): number => token.text.split("\n").length - 1;
-const sameLine = (a: CorefileToken, b: CorefileToken): boolean => a.line + countLineBreaks(a) === b.line;
+const isOnSameLine = (a: CorefileToken, b: CorefileToken): boolean => a.line + countLineBreaks(a) === b.line;
 const isOnLaterLine = (previous: CorefileToken | undefined, token: CorefileToken): boolean =>
   previous === undefined || previous.line + countLineBreaks(previous) < token.line;
 
@@ -26,7 +26,7 @@ class CorefileParser {
   readonly #tokens: CorefileToken[];
   readonly #snippets = new Map<string, readonly CorefileToken[]>();
   #position = 0;
-  #imports = 0;
+  #importCount = 0;
 
   constructor(
     text: string,
@@ -62,16 +62,17 @@ class CorefileParser {
   /** Replaces `import NAME` with the snippet's tokens. Parsing continues at the first inserted token. */
   #expandImport(): void {
     const [keyword, name, extraArg] = this.#tokens.slice(this.#position, this.#position + 3);
-    if (!name || !sameLine(keyword, name)) this.#fail("Wrong argument count or unexpected line ending after 'import'");
+    if (!name || !isOnSameLine(keyword, name))
+      this.#fail("Wrong argument count or unexpected line ending after 'import'");
     const snippet = this.#expand(name.text);
     if (snippet === "") this.#fail("Import requires a non-empty filepath");
-    if (extraArg && sameLine(name, extraArg)) this.#fail("Import takes only one argument (glob pattern or file)");
+    if (extraArg && isOnSameLine(name, extraArg)) this.#fail("Import takes only one argument (glob pattern or file)");
     const tokens = this.#snippets.get(snippet);
     if (!tokens)
       this.#fail(
         `File to import not found: ${snippet}: there is no snippet '(${snippet})', and files are not imported here`,
       );
-    if (this.#imports++ >= MAX_IMPORTS) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`);
+    if (this.#importCount++ >= MAX_IMPORTS) this.#fail(`maximum snippet import depth (${MAX_IMPORTS}) exceeded`);
     this.#tokens.splice(this.#position, 2, ...tokens);
   }
 
@@ -157,7 +158,7 @@ class CorefileParser {
     const parseDirective = (): CorefileDirective => {
       const first = words[index++];
       const args: string[] = [];
-      const lineContinues = (): boolean => index < words.length && sameLine(words[index - 1], words[index]);
+      const lineContinues = (): boolean => index < words.length && isOnSameLine(words[index - 1], words[index]);
       while (lineContinues() && words[index].text !== "{") args.push(words[index++].text);
       if (!lineContinues()) return { name: first.text, args, line: first.line, block: undefined };
       const block: CorefileDirective[] = [];

@@ -44,7 +44,7 @@ function decodeQuantity(value: ExactJson): unknown {
   return catchAsInvalid(() => canonicalQuantity(typeof value === "object" ? "{" : String(value)));
 }
 
-function intOrString(value: ExactJson): unknown {
+function decodeIntOrString(value: ExactJson): unknown {
   if (typeof value === "string") return value;
   const isInt32 = typeof value === "number" && Number.isInteger(value) && value >= -(2 ** 31) && value < 2 ** 31;
   if (isInt32) return value;
@@ -110,7 +110,7 @@ export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${strin
       ? catchAsInvalid(() => formatDuration(parseDuration(value)))
       : typeMismatch(value, "string"),
   Quantity: decodeQuantity,
-  IntOrString: intOrString,
+  IntOrString: decodeIntOrString,
   RawExtension: decodeRaw,
   FieldsV1: decodeFieldsV1,
   // A `JSON` value is stored parsed, and not as raw text. Source: apiextensions conversion.go

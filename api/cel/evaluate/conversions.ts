@@ -38,12 +38,12 @@ function toInt(value: CelValue): CelValue {
 }
 
 function toUint(value: CelValue): CelValue {
-  const checked = (n: bigint): Uint => (n < 0n || n >= 2n ** 64n ? fail("unsigned integer overflow") : new Uint(n));
+  const checkedUint = (n: bigint): Uint => (n < 0n || n >= 2n ** 64n ? fail("unsigned integer overflow") : new Uint(n));
   if (value instanceof Uint) return value;
-  if (typeof value === "number" || typeof value === "bigint") return checked(BigInt(value));
+  if (typeof value === "number" || typeof value === "bigint") return checkedUint(BigInt(value));
   if (value instanceof Double)
     return Number.isFinite(value.value) && value.value >= 0
-      ? checked(BigInt(Math.trunc(value.value)))
+      ? checkedUint(BigInt(Math.trunc(value.value)))
       : fail("unsigned integer overflow");
   if (typeof value !== "string" || !/^\d{1,400}$/.test(value) || BigInt(value) >= 2n ** 64n)
     return conversionError(value, "uint");
@@ -89,7 +89,7 @@ function toDouble(value: CelValue): CelValue {
 
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-function utf8(bytes: Uint8Array): string {
+function decodeUtf8(bytes: Uint8Array): string {
   try {
     return UTF8.decode(bytes);
   } catch {
@@ -104,7 +104,7 @@ function toText(value: CelValue): CelValue {
   if (value instanceof Uint) return String(value.value);
   if (value instanceof Timestamp) return timestampText(value);
   if (value instanceof CelDuration) return durationText(value);
-  if (value instanceof Uint8Array) return utf8(value);
+  if (value instanceof Uint8Array) return decodeUtf8(value);
   return value instanceof SpecialValue ? String(value) : conversionError(value, "string");
 }
 

@@ -24,7 +24,7 @@ const restrictedStringDecoder =
     return text;
   };
 
-function utf8(content: Buffer): string {
+function decodeUtf8(content: Buffer): string {
   const text = content.toString("utf8");
   // Detect invalid UTF-8 by a round trip: decoding replaces invalid bytes, so they do not encode back to the same
   // content.
@@ -36,7 +36,7 @@ function utf8(content: Buffer): string {
  * Decodes a BMPString, which has two bytes per character. Rejects surrogates and noncharacters, and drops one trailing
  * NUL. Source: parseBMPString.
  */
-function bmp(content: Buffer): string {
+function decodeBmpString(content: Buffer): string {
   const invalidError = new DerError("invalid BMPString");
   if (content.length % 2 !== 0) throw invalidError;
   const text = Buffer.from(content).swap16().toString("utf16le").replace(/\0$/, "");
@@ -44,15 +44,15 @@ function bmp(content: Buffer): string {
   return text;
 }
 
-const STRINGS: Readonly<Record<number, (content: Buffer) => string>> = {
-  [TAG.utf8]: utf8,
+const STRING_DECODERS: Readonly<Record<number, (content: Buffer) => string>> = {
+  [TAG.utf8]: decodeUtf8,
   [TAG.numeric]: restrictedStringDecoder("NumericString", /^[0-9 ]*$/),
   [TAG.printable]: restrictedStringDecoder("PrintableString", /^[A-Za-z0-9 '()+,\-./:=?*&]*$/),
   // T.61 is decoded as Latin-1.
   [TAG.t61]: latin1,
   // biome-ignore lint/suspicious/noControlCharactersInRegex: an IA5String may contain any ASCII character
   [TAG.ia5]: restrictedStringDecoder("IA5String", /^[\x00-\x7f]*$/),
-  [TAG.bmp]: bmp,
+  [TAG.bmp]: decodeBmpString,
 };
 /** Validators for the non-string types. Their values are not used, but a malformed one is still an error. */
 const NON_STRING_VALIDATORS: Readonly<Record<number, (content: Buffer) => unknown>> = {
@@ -72,5 +72,5 @@ export function decodeDerString({ class: tagClass, compound, tag, content }: Der
   // Only primitive elements of the universal class can be strings.
   if (tagClass !== UNIVERSAL_CLASS || compound) return undefined;
   NON_STRING_VALIDATORS[tag]?.(content);
-  return STRINGS[tag]?.(content);
+  return STRING_DECODERS[tag]?.(content);
 }

@@ -19,8 +19,8 @@ import { validateDriverName, validateLabelValue } from "./names.js";
 import { validateSelectorExpression } from "./selector-environment.js";
 
 const MAX_SELECTORS = 32;
-const MAX_EXPRESSION = 10 * 1024;
-const MAX_PARAMETERS = 10 * 1024;
+const MAX_EXPRESSION_BYTES = 10 * 1024;
+const MAX_PARAMETER_BYTES = 10 * 1024;
 const MAX_CONDITIONS = 4;
 const NO_SIZE_LIMIT = -1;
 
@@ -31,7 +31,7 @@ function validateSelector(selector: DeviceSelector, path: string): FieldError[] 
   if (!selector.cel) return [required(`${path}.cel`)];
   const expression = selector.cel.expression ?? "";
   // An expression that is too long is not compiled.
-  if (byteLength(expression) > MAX_EXPRESSION) return [tooLong(`${path}.cel.expression`, MAX_EXPRESSION)];
+  if (byteLength(expression) > MAX_EXPRESSION_BYTES) return [tooLong(`${path}.cel.expression`, MAX_EXPRESSION_BYTES)];
   const error = validateSelectorExpression(expression);
   return error ? [invalid(`${path}.cel.expression`, expression, error)] : [];
 }
@@ -62,7 +62,7 @@ export function validateConfiguration(
   const { driver, parameters } = config.opaque;
   return [
     ...validateDriverName(driver, `${path}.opaque.driver`),
-    ...validateRawObject(parameters, `${path}.opaque.parameters`, isUnchanged ? NO_SIZE_LIMIT : MAX_PARAMETERS),
+    ...validateRawObject(parameters, `${path}.opaque.parameters`, isUnchanged ? NO_SIZE_LIMIT : MAX_PARAMETER_BYTES),
   ];
 }
 

@@ -24,7 +24,7 @@ interface FaultMessage {
 /**
  * Converts a fault option to protobuf's JSON format, in which a duration is in seconds and a list is always an array.
  */
-function faultOption(name: string, value: GrpcJson): GrpcJson {
+function toProtobufOption(name: string, value: GrpcJson): GrpcJson {
   const type = FAULT_OPTION_TYPES.get(name);
   if (type === "duration") return `${parseDelay(value as number | string) / 1000}s`;
   return type === "list" && !Array.isArray(value) ? [value] : value;
@@ -34,7 +34,7 @@ function toFaultMessage({ options, ...rest }: FaultMessage): GrpcJson {
   const definedOptions = Object.entries(options).filter(([, value]) => value !== undefined);
   return {
     ...rest,
-    options: Object.fromEntries(definedOptions.map(([name, value]) => [name, faultOption(name, value)])),
+    options: Object.fromEntries(definedOptions.map(([name, value]) => [name, toProtobufOption(name, value)])),
   };
 }
 

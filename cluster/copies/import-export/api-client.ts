@@ -50,8 +50,8 @@ function parseResponse(code: number, text: string): ApiDocument {
 export function createJsonApiClient(access: ServerAccess): JsonApiClient {
   const server = createTransport(access);
   const limit = createLimiter(CONCURRENCY);
-  const request = async (method: string, path: string, body?: string, type?: string): Promise<ApiDocument> => {
-    const headers = { accept: "application/json", ...(type && { "content-type": type }) };
+  const request = async (method: string, path: string, body?: string, contentType?: string): Promise<ApiDocument> => {
+    const headers = { accept: "application/json", ...(contentType && { "content-type": contentType }) };
     const response = await server.request(method, path, { headers, body, timeoutMs: TIMEOUT_MS });
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
@@ -60,8 +60,8 @@ export function createJsonApiClient(access: ServerAccess): JsonApiClient {
   return {
     url: access.url,
     get: (path) => limit(() => request("GET", path)),
-    send: (method, path, body, type = "application/json") =>
-      limit(() => request(method, path, jsonText(body).text, type)),
+    send: (method, path, body, contentType = "application/json") =>
+      limit(() => request(method, path, jsonText(body).text, contentType)),
     close: () => server.close(),
   };
 }

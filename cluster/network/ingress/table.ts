@@ -77,7 +77,7 @@ interface DeclaredPath extends Omit<IngressPath, "matches"> {
 }
 
 /** Converts a host's paths to locations, in the order in which nginx matches them. */
-function sortLocations(paths: readonly DeclaredPath[]): IngressPath[] {
+function toSortedLocations(paths: readonly DeclaredPath[]): IngressPath[] {
   // If any path of the host is a regular expression, all its paths are matched as regular expressions. Source:
   // template.go enforceRegexModifier, location.go updateServerLocations.
   return paths.some(({ isPattern }) => isPattern) ? toPatternLocations(paths) : toLiteralLocations(paths);
@@ -173,5 +173,7 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
       for (const path of http?.paths ?? []) addPath(site, ingress, path);
     }
   }
-  return new Map([...sites].map(([host, { paths, ...site }]) => [host, { ...site, locations: sortLocations(paths) }]));
+  return new Map(
+    [...sites].map(([host, { paths, ...site }]) => [host, { ...site, locations: toSortedLocations(paths) }]),
+  );
 }

@@ -411,12 +411,12 @@ export class Binder {
     const ref = latest?.spec.claimRef;
     if (!latest || !ref || !isVolumeReleased(latest, this.claimOf(latest))) return;
 
-    const users = this.informers.pods
+    const activePods = this.informers.pods
       .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
       .filter((pod) => !isPodTerminal(pod));
     // Pods refer to claims by name. If a claim with that name exists, they use that claim and not this released volume.
-    if (users.length > 0 && !this.claimOf(latest)) {
-      const names = [...new Set(users.map(keyOf))].sort().join(",");
+    if (activePods.length > 0 && !this.claimOf(latest)) {
+      const names = [...new Set(activePods.map(keyOf))].sort().join(",");
       return this.recordVolumeEvent(latest, {
         type: "Normal",
         reason: "VolumeFailedRecycle",

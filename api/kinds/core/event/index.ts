@@ -39,7 +39,7 @@ const COLUMNS = [
   { ...NAME_COLUMN, priority: 1 },
 ];
 
-const involved =
+const involvedObjectField =
   (field: keyof ObjectReference) =>
   (event: Event): string =>
     event.involvedObject?.[field] ?? "";
@@ -50,13 +50,13 @@ const sourceComponent = (event: Event): string => event.source?.component || (ev
  * Field selectors of Events, the same in both groups. `source` falls back to the reporting controller of events.k8s.io.
  */
 export const EVENT_FIELDS: Kind<Event>["selectable"] = {
-  "involvedObject.kind": involved("kind"),
-  "involvedObject.namespace": involved("namespace"),
-  "involvedObject.name": involved("name"),
-  "involvedObject.uid": involved("uid"),
-  "involvedObject.apiVersion": involved("apiVersion"),
-  "involvedObject.resourceVersion": involved("resourceVersion"),
-  "involvedObject.fieldPath": involved("fieldPath"),
+  "involvedObject.kind": involvedObjectField("kind"),
+  "involvedObject.namespace": involvedObjectField("namespace"),
+  "involvedObject.name": involvedObjectField("name"),
+  "involvedObject.uid": involvedObjectField("uid"),
+  "involvedObject.apiVersion": involvedObjectField("apiVersion"),
+  "involvedObject.resourceVersion": involvedObjectField("resourceVersion"),
+  "involvedObject.fieldPath": involvedObjectField("fieldPath"),
   reason: (event) => event.reason ?? "",
   reportingComponent: (event) => event.reportingComponent ?? "",
   source: sourceComponent,

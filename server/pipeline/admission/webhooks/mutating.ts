@@ -26,8 +26,8 @@ import { applyWebhookPatch } from "./patching.js";
 import { VersionedAccessor, webhookObjectType } from "./versioned-attributes.js";
 
 const NAME = "MutatingAdmissionWebhook";
-const MUTATION = "mutation.webhook.admission.k8s.io/";
-const PATCH = "patch.webhook.admission.k8s.io/";
+const MUTATION_ANNOTATION_PREFIX = "mutation.webhook.admission.k8s.io/";
+const PATCH_ANNOTATION_PREFIX = "patch.webhook.admission.k8s.io/";
 
 /** Calls mutating webhooks in sequence. Each sees the changes of those before it. */
 export function mutatingWebhooks(store: Store, caller: WebhookCaller): AdmissionPlugin {
@@ -100,7 +100,7 @@ class WebhookDispatch {
     const annotateMutation = (mutated: boolean): void =>
       addAuditAnnotation(
         ctx,
-        MUTATION + keySuffix,
+        MUTATION_ANNOTATION_PREFIX + keySuffix,
         goJson({ configuration: hook.configuration, webhook: hook.name, mutated }),
       );
     try {
@@ -118,7 +118,7 @@ class WebhookDispatch {
       // A failed call is tolerated if the webhook is optional, or if the failure comes with a warning for the client.
       if (!hook.isOptional && error.warning === undefined) throw failedCallError(hook, error.message);
       if (error.warning !== undefined) ctx.warn(error.warning);
-      addAuditAnnotation(ctx, `failed-open.${MUTATION}${keySuffix}`, hook.name);
+      addAuditAnnotation(ctx, `failed-open.${MUTATION_ANNOTATION_PREFIX}${keySuffix}`, hook.name);
     }
   }
 
@@ -151,7 +151,7 @@ class WebhookDispatch {
       patch: change.operations.map(sortKeys),
       patchType: "JSONPatch",
     };
-    addAuditAnnotation(ctx, PATCH + keySuffix, goJson(patch), "Request");
+    addAuditAnnotation(ctx, PATCH_ANNOTATION_PREFIX + keySuffix, goJson(patch), "Request");
     this.accessor.setPatchedObject(change.object);
     this.reinvocation.markMutated();
     return change.isChanged;

@@ -150,7 +150,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
   }
   if (updaterCount <= MAX_UPDATE_MANAGERS) return;
 
-  const updaters = [...managed.entries()]
+  const updatersOldestFirst = [...managed.entries()]
     .filter(([, manager]) => manager.operation === "Update")
     .sort(
       ([leftId, left], [rightId, right]) =>
@@ -158,7 +158,7 @@ export function capUpdateManagers(managed: ManagedFields): void {
     );
   const oldestByVersion = new Map<string, string>();
   const setsToMerge = new Map<string, FieldSet[]>();
-  for (const [id, manager] of updaters) {
+  for (const [id, manager] of updatersOldestFirst) {
     if (updaterCount <= MAX_UPDATE_MANAGERS) break;
     const oldestId = oldestByVersion.get(manager.apiVersion);
     // Merging needs two entries of the same API version, so just remember the first one.

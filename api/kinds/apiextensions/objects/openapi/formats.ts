@@ -38,10 +38,10 @@ function isRequestURI(text: string): boolean {
  * Matches a single label, or several labels of which the last has only letters. The pattern is built lazily, because V8
  * compiles its Unicode classes slowly and few schemas need it.
  */
-const hostname = (): RegExp =>
+const hostnamePattern = (): RegExp =>
   /^(?:[a-zA-Z0-9\p{S}\p{L}](?:-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?|(?:[a-zA-Z0-9\p{S}\p{L}](?:[a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?\.)+[a-zA-Z\p{L}]{2,63})$/u;
 const isHostname: FormatCheck = (text) =>
-  byteLength(text) <= 255 && hostname().test(text) && text.split(".").every((label) => byteLength(label) <= 63);
+  byteLength(text) <= 255 && hostnamePattern().test(text) && text.split(".").every((label) => byteLength(label) <= 63);
 
 /** An RFC 5322 atom character: anything but spaces, control characters and specials. */
 const ATOM = '[^\\x00-\\x20\\x7f()<>[\\]:;@\\\\,".]';
@@ -131,9 +131,9 @@ function isCreditCard(text: string): boolean {
 /** Builds a UUID check. The third group starts with the version, and the fourth with the variant. */
 const uuid = (third = "[0-9a-f]{4}", fourth = "[0-9a-f]{4}"): FormatCheck =>
   matches(new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${third}-?${fourth}-?[0-9a-f]{12}$`, "i"));
-const SHORT_NAME = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
-const SHORT = new RegExp(`^${SHORT_NAME}$`);
-const LONG = new RegExp(`^${SHORT_NAME}(?:\\.${SHORT_NAME})*$`);
+const DNS_LABEL = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
+const K8S_SHORT_NAME = new RegExp(`^${DNS_LABEL}$`);
+const K8S_LONG_NAME = new RegExp(`^${DNS_LABEL}(?:\\.${DNS_LABEL})*$`);
 /** A number from 0 to 255, with optional whitespace around it. */
 const COLOR_CHANNEL = "[\\t\\n\\f\\r ]*(?:0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[\\t\\n\\f\\r ]*";
 
@@ -169,8 +169,8 @@ const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
   ["date", isDate],
   ["duration", isDuration],
   ["datetime", isDateTime],
-  ["k8sshortname", (text) => text.length <= 63 && SHORT.test(text)],
-  ["k8slongname", (text) => text.length <= 253 && LONG.test(text)],
+  ["k8sshortname", (text) => text.length <= 63 && K8S_SHORT_NAME.test(text)],
+  ["k8slongname", (text) => text.length <= 253 && K8S_LONG_NAME.test(text)],
 ]);
 
 /** Returns the validator for a string format, or undefined if Kubernetes ignores that format. */
