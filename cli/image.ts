@@ -43,25 +43,25 @@ export function imageCommand(): Command {
 const fetchItems = async <T>(api: ClusterApi, path: string): Promise<readonly T[]> =>
   ((await requireSuccess(api.ask("GET", path))) as { items: readonly T[] }).items;
 
+const isSimulated = ({ status }: Node): boolean => (status?.nodeInfo?.osImage ?? "mockube") === "mockube";
+
 async function loadImages(names: string[], flags: LoadFlags, self: Command): Promise<void> {
   for (const name of names) {
     const reference = parseReference(name);
     if (typeof reference === "string") throw new UserError(`${name} is not a valid image name: ${reference}`);
   }
+
   const api = await connect(resolveKubeconfig(self, flags));
-  const simulatedNodes = (await fetchItems<Node>(api, NODES)).filter(
-    ({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube",
-  );
+  const simulatedNodes = (await fetchItems<Node>(api, NODES)).filter(isSimulated);
   const nodeNames =
     flags.nodes?.split(",").filter(Boolean) ?? simulatedNodes.map(({ metadata }) => metadata.name ?? "");
   const missing = nodeNames.find((name) => !simulatedNodes.some(({ metadata }) => metadata.name === name));
   if (missing !== undefined) throw new UserError(`no simulated node ${missing}`);
   if (nodeNames.length === 0) throw new UserError("the cluster has no simulated nodes");
+
   for (const node of nodeNames) await addImagesToNode(api, node, names);
-  for (const name of names)
-    print(
-      `image ${canonicalImage(name)} loaded on ${nodeNames.length === 1 ? `node ${nodeNames[0]}` : `${nodeNames.length} nodes`}`,
-    );
+  const destination = nodeNames.length === 1 ? `node ${nodeNames[0]}` : `${nodeNames.length} nodes`;
+  for (const name of names) print(`image ${canonicalImage(name)} loaded on ${destination}`);
 }
 
 /** The maximum number of attempts when the status update of a node conflicts. */
@@ -73,6 +73,7 @@ async function addImagesToNode(api: ClusterApi, name: string, images: readonly s
     const existingImages = status?.images ?? [];
     const added = images.filter((image) => !existingImages.some(({ names }) => names?.includes(canonicalImage(image))));
     if (added.length === 0) return;
+
     const updatedImages = [
       ...existingImages,
       ...added.map((image) => ({ names: [imageID(image), canonicalImage(image)], sizeBytes: imageSize(image) })),
@@ -90,25 +91,47 @@ async function addImagesToNode(api: ClusterApi, name: string, images: readonly s
   }
 }
 
+/** Lists the images in a node's status. A name with a digest (`@`) is listed only if the image has no other name. */
+function loadedImages({ status }: Node): string[] {
+  return (status?.images ?? []).flatMap((image) => {
+    const names = image.names ?? [];
+    return names.length === 1 ? names : names.filter((name) => !name.includes("@"));
+  });
+}
+
+/** Lists the images that a pod has pulled. A container's status has an image ID once its image is pulled. */
+function pulledImages({ status = {} }: Pod): string[] {
+  return [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses]
+    .flatMap((statuses) => statuses ?? [])
+    .flatMap(({ image, imageID: id }) => (image && id ? [canonicalImage(image)] : []));
+}
+
+async function fetchNodesByImage(api: ClusterApi): Promise<Map<string, Set<string>>> {
+  const nodesByImage = new Map<string, Set<string>>();
+  const addImages = (nodeName: string, images: readonly string[]): void => {
+    for (const image of images) {
+      const nodeNames = nodesByImage.get(image) ?? new Set<string>();
+      nodeNames.add(nodeName);
+      nodesByImage.set(image, nodeNames);
+    }
+  };
+  for (const node of await fetchItems<Node>(api, NODES)) addImages(node.metadata.name ?? "", loadedImages(node));
+  for (const pod of await fetchItems<Pod>(api, "/api/v1/pods")) addImages(pod.spec.nodeName ?? "", pulledImages(pod));
+  return nodesByImage;
+}
+
 async function listImages(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(self, flags));
-  const nodesByImage = new Map<string, Set<string>>();
-  const add = (image: string, node: string): void =>
-    void nodesByImage.set(image, (nodesByImage.get(image) ?? new Set()).add(node));
-  // Collect the loaded images. A name with a digest (`@`) is listed only if the image has no other name.
-  for (const { metadata, status } of await fetchItems<Node>(api, NODES))
-    for (const { names } of status?.images ?? [])
-      for (const name of names ?? []) if (names?.length === 1 || !name.includes("@")) add(name, metadata.name ?? "");
-  // Also collect the images that pods have pulled. A container's status has an image ID once its image is pulled.
-  for (const { spec, status = {} } of await fetchItems<Pod>(api, "/api/v1/pods"))
-    for (const statuses of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
-      for (const { image, imageID: id } of statuses ?? [])
-        if (image && id) add(canonicalImage(image), spec.nodeName ?? "");
-  const images = [...nodesByImage].sort(([a], [b]) => (a < b ? -1 : 1));
-  if (flags.json)
-    return printJson(JSON.stringify(images.map(([name, imageNodes]) => ({ name, nodes: [...imageNodes].sort() }))));
-  if (nodesByImage.size === 0) printStderr("there are no images on the nodes");
-  const width = Math.max(...[...nodesByImage.keys()].map(({ length }) => length));
-  for (const [image, imageNodes] of images)
-    print(`${image.padEnd(width)}  ${imageNodes.size === 1 ? [...imageNodes][0] : `${imageNodes.size} nodes`}`);
+  const nodesByImage = await fetchNodesByImage(api);
+  const images = [...nodesByImage]
+    .map(([name, nodes]) => ({ name, nodes: [...nodes].sort() }))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+  if (flags.json) return printJson(JSON.stringify(images));
+
+  if (images.length === 0) printStderr("there are no images on the nodes");
+  const width = Math.max(...images.map(({ name }) => name.length));
+  for (const { name, nodes } of images) {
+    const location = nodes.length === 1 ? nodes[0] : `${nodes.length} nodes`;
+    print(`${name.padEnd(width)}  ${location}`);
+  }
 }

@@ -38,6 +38,7 @@ export class KindCatalogue {
   /** Caches the last result of `find` for each resource name. */
   readonly #recent = new Map<string, Kind>();
   readonly #listeners = new Set<(change: KindChange) => void>();
+  /** The caches of `#derived` and `#servedGroups`, which each change clears. */
   #lists: DerivedLists | undefined;
   #groups: ServedGroups | undefined;
 
@@ -117,7 +118,9 @@ export class KindCatalogue {
   /** Returns the same resource's kind in the given `apiVersion`, or undefined if there is none. */
   findVersion(kind: Kind, apiVersion: string): Kind | undefined {
     const slash = apiVersion.indexOf("/");
-    const found = this.findKind(slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1), kind.kind);
+    const group = slash < 0 ? "" : apiVersion.slice(0, slash);
+    const version = apiVersion.slice(slash + 1);
+    const found = this.findKind(group, version, kind.kind);
     return found && storedKind(found) === storedKind(kind) ? found : undefined;
   }
 
@@ -130,6 +133,7 @@ export class KindCatalogue {
       this.#types.delete(kindKey(kind));
       this.#recent.delete(kind.resource);
     }
+
     // If built-in kinds are added to an unchanged catalogue, reuse the derived lists that other clusters have computed.
     const isShareable = this.#isInitial && removed.length === 0 && added.every(({ schema }) => schema.builtIn);
     this.#add(added);
@@ -138,6 +142,7 @@ export class KindCatalogue {
       this.#lists = extended.#derived;
       this.#groups = extended.#servedGroups;
     }
+
     for (const listener of [...this.#listeners]) listener({ added, removed });
   }
 
@@ -179,6 +184,7 @@ export class KindCatalogue {
 }
 
 interface ServedGroups {
+  /** The versions of each group. */
   readonly versions: ReadonlyMap<string, ReadonlySet<string>>;
   /** Groups with built-in kinds. */
   readonly builtIn: ReadonlySet<string>;
@@ -192,7 +198,10 @@ interface DerivedLists {
   readonly multiVersion: ReadonlySet<Kind>;
 }
 
-const compareNames = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+function compareNames(a: string, b: string): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
 
 function collectGroups(kinds: Iterable<Kind>): ServedGroups {
   const versions = new Map<string, Set<string>>();
@@ -213,6 +222,7 @@ function buildLists(kinds: readonly Kind[]): DerivedLists {
       compareNames(a.group, b.group) || compareVersions(a.version, b.version) || compareNames(a.resource, b.resource),
   );
   const orderedKinds = [...kinds.filter((kind) => kind.schema.builtIn), ...custom];
+
   const stored = new Map<Kind, Kind>();
   for (const kind of orderedKinds) {
     // Prefer the storage version, which has no `storedAs`. If that is not served, keep the first version in the list.

@@ -12,71 +12,105 @@ export type AddressBytes = readonly number[];
 /** An address with its zone, or the error. */
 type ParsedAddress = { readonly bytes: AddressBytes; readonly zone: string } | { readonly error: string };
 
+const IPV4_BYTES = 4;
+const IPV6_BYTES = 16;
+/** Where an IPv4 address starts inside an IPv6 address. */
+const EMBEDDED_IPV4_OFFSET = IPV6_BYTES - IPV4_BYTES;
+
 const addressError = (message: string, at = ""): BadAddress =>
   new BadAddress(at === "" ? message : `${message} (at ${quote(at)})`);
 
+function appendOctetDigit(octet: string, digit: string): string {
+  if (octet === "0") throw addressError("IPv4 field has octet with leading zero");
+  const extended = octet + digit;
+  if (Number(extended) > 255) throw addressError("IPv4 field has value >255");
+  return extended;
+}
+
 function parseIPv4(text: string): number[] {
   const bytes: number[] = [];
-  let value = "";
+  let octet = "";
   for (let i = 0; i < text.length; i++) {
     const char = text[i];
     if (char >= "0" && char <= "9") {
-      if (value === "0") throw addressError("IPv4 field has octet with leading zero");
-      value += char;
-      if (Number(value) > 255) throw addressError("IPv4 field has value >255");
-    } else if (char === ".") {
-      if (value === "" || i === text.length - 1)
-        throw addressError("IPv4 field must have at least one digit", text.slice(i));
-      if (bytes.length === 3) throw addressError("IPv4 address too long");
-      bytes.push(Number(value));
-      value = "";
-    } else throw addressError("unexpected character", text.slice(i));
+      octet = appendOctetDigit(octet, char);
+      continue;
+    }
+    if (char !== ".") throw addressError("unexpected character", text.slice(i));
+    if (octet === "" || i === text.length - 1)
+      throw addressError("IPv4 field must have at least one digit", text.slice(i));
+    if (bytes.length === 3) throw addressError("IPv4 address too long");
+    bytes.push(Number(octet));
+    octet = "";
   }
   if (bytes.length < 3) throw addressError("IPv4 address too short");
-  return [...bytes, Number(value)];
+  return [...bytes, Number(octet)];
+}
+
+/** Returns the hexadecimal digits of the IPv6 group at the start of `rest`. */
+function readGroupDigits(rest: string): string {
+  const digits = /^[0-9a-fA-F]*/.exec(rest.slice(0, 5))?.[0] ?? "";
+  if (digits.length > 4) throw addressError("each group must have 4 or less digits", rest);
+  if (digits === "") throw addressError("each colon-separated field must have at least one digit", rest);
+  return digits;
+}
+
+/** Parses the IPv4 address that ends an IPv6 address, of which `byteCount` bytes have been read. */
+function parseEmbeddedIPv4(rest: string, byteCount: number, hasGap: boolean): number[] {
+  if (!hasGap && byteCount !== EMBEDDED_IPV4_OFFSET)
+    throw addressError("embedded IPv4 address must replace the final 2 fields of the address", rest);
+  if (byteCount > EMBEDDED_IPV4_OFFSET)
+    throw addressError("too many hex fields to fit an embedded IPv4 at the end of the address", rest);
+  return parseIPv4(rest);
+}
+
+/** Skips the colon after a group, unless the address ends there. */
+function skipColon(rest: string): string {
+  if (rest === "") return rest;
+  if (rest[0] !== ":") throw addressError("unexpected character, want colon", rest);
+  if (rest.length === 1) throw addressError("colon must be followed by more characters", rest);
+  return rest.slice(1);
+}
+
+/** Completes an IPv6 address with the zeros that `::` stands for. */
+function fillGap(bytes: number[], gapOffset: number | undefined): number[] {
+  const missingCount = IPV6_BYTES - bytes.length;
+  if (gapOffset === undefined) {
+    if (missingCount > 0) throw addressError("address string too short");
+    return bytes;
+  }
+  if (missingCount === 0) throw addressError("the :: must expand to at least one field of zeros");
+  return bytes.toSpliced(gapOffset, 0, ...new Array<number>(missingCount).fill(0));
 }
 
 function parseIPv6(text: string): number[] {
   let rest = text;
   const bytes: number[] = [];
-  /** The byte offset of `::`, or -1 if there is none. */
-  let gapOffset = -1;
+  /** The byte offset of `::`, if there is one. */
+  let gapOffset: number | undefined;
   if (rest.startsWith("::")) {
     gapOffset = 0;
     rest = rest.slice(2);
-    if (rest === "") return new Array<number>(16).fill(0);
   }
-  while (bytes.length < 16) {
-    const digits = /^[0-9a-fA-F]*/.exec(rest.slice(0, 5))?.[0] ?? "";
-    if (digits.length > 4) throw addressError("each group must have 4 or less digits", rest);
-    if (digits === "") throw addressError("each colon-separated field must have at least one digit", rest);
+
+  while (rest !== "" && bytes.length < IPV6_BYTES) {
+    const digits = readGroupDigits(rest);
     if (rest[digits.length] === ".") {
-      if (gapOffset < 0 && bytes.length !== 12)
-        throw addressError("embedded IPv4 address must replace the final 2 fields of the address", rest);
-      if (bytes.length > 12)
-        throw addressError("too many hex fields to fit an embedded IPv4 at the end of the address", rest);
-      bytes.push(...parseIPv4(rest));
-      rest = "";
-      break;
+      bytes.push(...parseEmbeddedIPv4(rest, bytes.length, gapOffset !== undefined));
+      return fillGap(bytes, gapOffset);
     }
     const group = Number.parseInt(digits, 16);
     bytes.push(group >> 8, group & 255);
-    rest = rest.slice(digits.length);
-    if (rest === "") break;
-    if (rest[0] !== ":") throw addressError("unexpected character, want colon", rest);
-    if (rest.length === 1) throw addressError("colon must be followed by more characters", rest);
-    rest = rest.slice(1);
-    if (rest[0] !== ":") continue;
-    if (gapOffset >= 0) throw addressError("multiple :: in address", rest);
-    gapOffset = bytes.length;
-    rest = rest.slice(1);
-    if (rest === "") break;
+
+    rest = skipColon(rest.slice(digits.length));
+    if (rest.startsWith(":")) {
+      if (gapOffset !== undefined) throw addressError("multiple :: in address", rest);
+      gapOffset = bytes.length;
+      rest = rest.slice(1);
+    }
   }
   if (rest !== "") throw addressError("trailing garbage after address", rest);
-  if (bytes.length === 16 && gapOffset >= 0) throw addressError("the :: must expand to at least one field of zeros");
-  if (bytes.length < 16 && gapOffset < 0) throw addressError("address string too short");
-  if (gapOffset >= 0) bytes.splice(gapOffset, 0, ...new Array<number>(16 - bytes.length).fill(0));
-  return bytes;
+  return fillGap(bytes, gapOffset);
 }
 
 export function parseAddress(text: string): ParsedAddress {
@@ -109,36 +143,41 @@ export function parsePrefix(
   const address = parseAddress(text.slice(0, slash));
   if ("error" in address) return failure(address.error);
   if (address.zone !== "") return failure("IPv6 zones cannot be present in a prefix");
+
   const length = text.slice(slash + 1);
+  // The length must be a decimal number of at most 18 digits, without leading zeros.
   if (!/^(?:\d|[1-9]\d{1,17})$/.test(length)) return failure(`bad bits after slash: ${quote(length)}`);
   return Number(length) > address.bytes.length * 8
     ? failure("prefix length out of range")
     : { bytes: address.bytes, length: Number(length) };
 }
 
-/** Whether it is an IPv4-mapped IPv6 address. */
+/** Whether the address is an IPv4-mapped IPv6 address: ten zero bytes, two 0xff bytes and the IPv4 address. */
 export const isMapped = (bytes: AddressBytes): boolean =>
-  bytes.length === 16 && bytes.slice(0, 12).every((byte, i) => byte === (i < 10 ? 0 : 255));
+  bytes.length === IPV6_BYTES && bytes.slice(0, EMBEDDED_IPV4_OFFSET).every((byte, i) => byte === (i < 10 ? 0 : 255));
+
+function isGlobalUnicastIPv4(bytes: AddressBytes): boolean {
+  const [first, second] = bytes;
+  const isLoopback = first === 127;
+  const isMulticast = (first & 0xf0) === 224; // 224.0.0.0/4
+  const isLinkLocal = first === 169 && second === 254;
+  const isUnspecified = bytes.every((byte) => byte === 0);
+  const isBroadcast = bytes.every((byte) => byte === 255);
+  return !(isLoopback || isMulticast || isLinkLocal || isUnspecified || isBroadcast);
+}
+
+function isGlobalUnicastIPv6(bytes: AddressBytes): boolean {
+  const [first, second] = bytes;
+  const isMulticast = first === 0xff; // ff00::/8
+  const isLinkLocal = first === 0xfe && (second & 0xc0) === 0x80; // fe80::/10
+  const isUnspecifiedOrLoopback = bytes.slice(0, -1).every((byte) => byte === 0) && bytes[15] <= 1; // :: or ::1
+  return !(isMulticast || isLinkLocal || isUnspecifiedOrLoopback);
+}
 
 /** Whether a string is a global unicast address. Source: net.IP IsGlobalUnicast. */
 export function isGlobalUnicast(text: string): boolean {
   const address = parseAddress(text);
   if ("error" in address) return false;
-  const bytes = isMapped(address.bytes) ? address.bytes.slice(12) : address.bytes;
-  const [first = 0, second = 0] = bytes;
-  // Exclude loopback, multicast (224.0.0.0/4), link-local, unspecified and broadcast addresses.
-  if (bytes.length === 4)
-    return !(
-      first === 127 ||
-      first >> 4 === 14 ||
-      (first === 169 && second === 254) ||
-      bytes.every((b) => b === 0) ||
-      bytes.every((b) => b === 255)
-    );
-  // Exclude multicast (ff00::/8), link-local (fe80::/10), `::` and `::1`.
-  return !(
-    first === 0xff ||
-    (first === 0xfe && second >> 6 === 2) ||
-    (bytes.slice(0, 15).every((b) => b === 0) && (bytes[15] ?? 0) < 2)
-  );
+  const bytes = isMapped(address.bytes) ? address.bytes.slice(EMBEDDED_IPV4_OFFSET) : address.bytes;
+  return bytes.length === IPV4_BYTES ? isGlobalUnicastIPv4(bytes) : isGlobalUnicastIPv6(bytes);
 }

@@ -60,7 +60,11 @@ const INEXACT = new Error("must be written exactly");
 /** True while `jsonText` runs JSON.stringify. */
 let isStringifying = false;
 
-const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+function byBytes(a: string, b: string): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
+
 const isIndex = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
 
 /**
@@ -72,9 +76,9 @@ export function stringifyLossless(value: unknown): string {
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
   if (value instanceof RawText || value instanceof NumberText) return value.text;
   if (Array.isArray(value)) return `[${value.map(stringifyLossless).join(",")}]`;
-  const entries = (value instanceof ExactEntries ? value.list : Object.entries(value)).filter(
-    ([, item]) => item !== undefined,
-  );
+
+  const allEntries = value instanceof ExactEntries ? value.list : Object.entries(value);
+  const entries = allEntries.filter(([, item]) => item !== undefined);
   // JavaScript moves integer-like keys to the front. Such keys occur only in maps, so restore Go's sorted order.
   if (!(value instanceof ExactEntries) && entries.some(([key]) => isIndex(key)))
     entries.sort(([a], [b]) => byBytes(a, b));
@@ -92,7 +96,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
   try {
     text = JSON.stringify(value);
   } catch (error) {
-    // JSON.stringify throws a TypeError for a bigint
+    // JSON.stringify throws a TypeError for a bigint.
     if (error !== INEXACT && !(error instanceof TypeError)) throw error;
     return { text: stringifyLossless(value), lossy: true };
   } finally {
@@ -105,6 +109,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
 /** Removes the whitespace between JSON tokens. */
 export function compact(text: string): string {
   if (!/\s/.test(text)) return text;
+  // Match string literals too, so that the whitespace inside them is kept.
   return text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, (_, string: string | undefined) => string ?? "");
 }
 

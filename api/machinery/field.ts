@@ -35,30 +35,38 @@ export const EMPTY_PATH = "[]";
 export const isPrintable = (char: string): boolean =>
   (char >= " " && char <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(char);
 
+const SHORT_ESCAPES: ReadonlyMap<string, string> = new Map([
+  ['"', '\\"'],
+  ["\\", "\\\\"],
+  ["\n", "\\n"],
+  ["\r", "\\r"],
+  ["\t", "\\t"],
+  ["\x07", "\\a"],
+  ["\b", "\\b"],
+  ["\f", "\\f"],
+  ["\v", "\\v"],
+]);
+
+/** Returns one code point as it appears inside a quoted Go string. */
+function escapeChar(char: string): string {
+  const shortEscape = SHORT_ESCAPES.get(char);
+  if (shortEscape !== undefined) return shortEscape;
+  if (isPrintable(char)) return char;
+
+  const codePoint = char.codePointAt(0) as number;
+  const isLoneSurrogate = codePoint >= 0xd800 && codePoint <= 0xdfff;
+  if (isLoneSurrogate) return "\ufffd";
+  const hex = codePoint.toString(16);
+  if (codePoint < 0x80) return `\\x${hex.padStart(2, "0")}`;
+  return codePoint > 0xffff ? `\\U${hex.padStart(8, "0")}` : `\\u${hex.padStart(4, "0")}`;
+}
+
 /** Quotes a string like Go's %q (strconv.Quote). */
 export function quote(text: string): string {
   // The fast path: printable ASCII without `"` or `\` needs no escapes.
   if (/^[ !#-[\]-~]*$/.test(text)) return `"${text}"`;
   let result = '"';
-  for (const char of text) {
-    const codePoint = char.codePointAt(0) as number;
-    if (char === '"' || char === "\\") result += `\\${char}`;
-    else if (char === "\n") result += "\\n";
-    else if (char === "\r") result += "\\r";
-    else if (char === "\t") result += "\\t";
-    else if (codePoint === 7) result += "\\a";
-    else if (codePoint === 8) result += "\\b";
-    else if (codePoint === 12) result += "\\f";
-    else if (codePoint === 11) result += "\\v";
-    else if (codePoint < 0x20 || codePoint === 0x7f) result += `\\x${codePoint.toString(16).padStart(2, "0")}`;
-    else if (codePoint < 0x80 || isPrintable(char)) result += char;
-    else if (codePoint >= 0xd800 && codePoint <= 0xdfff) result += "\ufffd";
-    else
-      result +=
-        codePoint > 0xffff
-          ? `\\U${codePoint.toString(16).padStart(8, "0")}`
-          : `\\u${codePoint.toString(16).padStart(4, "0")}`;
-  }
+  for (const char of text) result += escapeChar(char);
   return `${result}"`;
 }
 
@@ -131,53 +139,59 @@ function newError(type: FieldErrorType, field: string, message: string): FieldEr
 /** Creates a `Required value` error. */
 export const required = (field: string, detail = ""): FieldError =>
   newError("FieldValueRequired", field, detail ? `Required value: ${detail}` : "Required value");
+
 /** Creates an `Invalid value` error. */
 export const invalid = (field: string, value: unknown, detail: string): FieldError =>
   newError("FieldValueInvalid", field, `Invalid value: ${formatValue(value)}${detail ? `: ${detail}` : ""}`);
+
 /** Creates an `Invalid value` error that omits the value (upstream's OmitValueType). */
 export const invalidWithoutValue = (field: string, detail: string): FieldError =>
   newError("FieldValueInvalid", field, `Invalid value: ${detail}`);
+
 /** Creates an `Invalid value` error for a wrong JSON type (TypeInvalid). */
 export const typeInvalid = (field: string, value: unknown, detail: string): FieldError =>
   newError("FieldValueTypeInvalid", field, `Invalid value: ${formatValue(value)}${detail ? `: ${detail}` : ""}`);
+
 /** Creates a `Duplicate value` error. */
 export const duplicate = (field: string, value: unknown): FieldError =>
   newError("FieldValueDuplicate", field, `Duplicate value: ${formatValue(value)}`);
+
 /** Creates a `Not found` error. */
 export const notFound = (field: string, value: unknown): FieldError =>
   newError("FieldValueNotFound", field, `Not found: ${formatValue(value)}`);
+
 /** Creates a `Forbidden` error. */
 export const forbidden = (field: string, detail: string): FieldError =>
   newError("FieldValueForbidden", field, detail ? `Forbidden: ${detail}` : "Forbidden");
+
 /**
  * Creates an `Unsupported value` error for a named Go string type, such as an enum. Pass `supported` in upstream's
  * order, which is sorted for sets.
  */
-export const notSupported = (field: string, value: unknown, supported: readonly string[]): FieldError =>
-  newError(
-    "FieldValueNotSupported",
-    field,
-    `Unsupported value: ${formatValue(typeof value === "string" ? typed(value) : value)}${supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : ""}`,
-  );
+export function notSupported(field: string, value: unknown, supported: readonly string[]): FieldError {
+  const printed = formatValue(typeof value === "string" ? typed(value) : value);
+  const detail = supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : "";
+  return newError("FieldValueNotSupported", field, `Unsupported value: ${printed}${detail}`);
+}
+
 /** Creates an `Unsupported value` error for a plain Go string. */
 export const notSupportedText = (field: string, value: string, supported: readonly string[]): FieldError =>
   notSupported(field, new PrintedValue(quote(value)), supported);
-/** Creates a `Too long` error. `max` is in bytes. */
-export const tooLong = (field: string, max: number): FieldError =>
-  newError(
-    "FieldValueTooLong",
-    field,
-    max >= 0 ? `Too long: may not be more than ${max} byte${max === 1 ? "" : "s"}` : "Too long: value is too long",
-  );
-/** Creates a `Too many` error for a list. */
-export const tooMany = (field: string, actual: number, max: number): FieldError =>
-  newError(
-    "FieldValueTooMany",
-    field,
-    max >= 0
-      ? `Too many: ${actual}: must have at most ${max} item${max === 1 ? "" : "s"}`
-      : `Too many: ${actual}: has too many items`,
-  );
+
+/** Creates a `Too long` error. `max` is in bytes. If it is negative, the message names no limit. */
+export function tooLong(field: string, max: number): FieldError {
+  const unit = max === 1 ? "byte" : "bytes";
+  const detail = max >= 0 ? `may not be more than ${max} ${unit}` : "value is too long";
+  return newError("FieldValueTooLong", field, `Too long: ${detail}`);
+}
+
+/** Creates a `Too many` error for a list. If `max` is negative, the message names no limit. */
+export function tooMany(field: string, actual: number, max: number): FieldError {
+  const unit = max === 1 ? "item" : "items";
+  const detail = max >= 0 ? `must have at most ${max} ${unit}` : "has too many items";
+  return newError("FieldValueTooMany", field, `Too many: ${actual}: ${detail}`);
+}
+
 /** Creates an `Internal error`. */
 export const internal = (field: string, detail: string): FieldError =>
   newError("InternalError", field, `Internal error: ${detail}`);

@@ -21,7 +21,13 @@ export function goJson(value: unknown, indent?: string): string {
   return indent === undefined ? text : indentJson(text, indent);
 }
 
-/** Source: encoding/json Indent. */
+function findClosingQuote(json: string, openingQuote: number): number {
+  let i = openingQuote + 1;
+  while (json[i] !== '"') i += json[i] === "\\" ? 2 : 1;
+  return i;
+}
+
+/** Indents compact JSON, by one `unit` per level. Source: encoding/json Indent. */
 export function indentJson(json: string, unit = "  "): string {
   const result: string[] = [];
   let depth = 0;
@@ -31,29 +37,41 @@ export function indentJson(json: string, unit = "  "): string {
     result.push(json.slice(copiedUpTo, offset), "\n", unit.repeat(depth));
     copiedUpTo = offset;
   };
+  /** Copies the pending text up to `offset`, then writes `replacement` instead of the character there. */
+  const replaceCharAt = (offset: number, replacement: string): void => {
+    result.push(json.slice(copiedUpTo, offset), replacement);
+    copiedUpTo = offset + 1;
+  };
+
   for (let i = 0; i < json.length; i++) {
-    const char = json[i];
-    if (char === '"') {
-      // Skip to the closing quote.
-      for (i++; json[i] !== '"'; i++) if (json[i] === "\\") i++;
-    } else if (char === "{" || char === "[") {
-      // An empty object or array stays on one line.
-      if (json[i + 1] === "}" || json[i + 1] === "]") i++;
-      else {
-        depth++;
+    switch (json[i]) {
+      case '"':
+        i = findClosingQuote(json, i);
+        break;
+      case "{":
+      case "[":
+        // An empty object or array stays on one line.
+        if (json[i + 1] === "}" || json[i + 1] === "]") i++;
+        else {
+          depth++;
+          breakLineAt(i + 1);
+        }
+        break;
+      case "}":
+      case "]":
+        depth--;
+        breakLineAt(i);
+        break;
+      case ",":
         breakLineAt(i + 1);
-      }
-    } else if (char === "}" || char === "]") {
-      depth--;
-      breakLineAt(i);
-    } else if (char === ",") breakLineAt(i + 1);
-    else if (char === ":") {
-      result.push(json.slice(copiedUpTo, i), ": ");
-      copiedUpTo = i + 1;
-    } else if (char === " ") {
-      // Stored JSON contains a space as a marker if it needs lossless parsing. Leave that marker out.
-      result.push(json.slice(copiedUpTo, i));
-      copiedUpTo = i + 1;
+        break;
+      case ":":
+        replaceCharAt(i, ": ");
+        break;
+      case " ":
+        // Stored JSON contains a space as a marker if it needs lossless parsing. Leave that marker out.
+        replaceCharAt(i, "");
+        break;
     }
   }
   result.push(json.slice(copiedUpTo));

@@ -39,8 +39,12 @@ export const successor = (value: Int64): Int64 =>
   typeof value === "number" && value < Number.MAX_SAFE_INTEGER ? value + 1 : int64(BigInt(value) + 1n);
 
 /** Compares two integers and returns -1, 0 or 1. */
-export const compareInt64 = (a: Int64, b: Int64): number => (a < b ? -1 : a > b ? 1 : 0);
+export function compareInt64(a: Int64, b: Int64): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
 
+/** The most seconds that Go's time.Duration, an int64 of nanoseconds, can hold. */
 const MAX_SECONDS = 9_223_372_036;
 
 /** Converts seconds to milliseconds. Like Go's time.Duration, it wraps around beyond 292 years. */

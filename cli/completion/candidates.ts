@@ -17,6 +17,39 @@ export function completeWords(program: Command, words: readonly string[]): Compl
   return candidatesAfter(program, words.slice(0, -1), current).filter(({ word }) => word.startsWith(current));
 }
 
+/** What the command line expects at the cursor. */
+interface CompletionPosition {
+  /** The innermost subcommand so far. */
+  readonly command: Command;
+  /** The index of the next positional argument. */
+  readonly argumentIndex: number;
+  /** The option whose value comes next. */
+  readonly pendingOption: Option | undefined;
+}
+
+function findPosition(program: Command, before: readonly string[]): CompletionPosition {
+  let command = program;
+  let argumentIndex = 0;
+  let pendingOption: Option | undefined;
+  for (const word of before) {
+    const subcommand = command.commands.find((child) => [child.name(), ...child.aliases()].includes(word));
+    const isHelpCommand = word === "help" && command.commands.length > 0;
+    if (pendingOption) {
+      // This word is the option's value.
+      pendingOption = undefined;
+    } else if (word.startsWith("-")) {
+      const option = findOption(command, word);
+      // In Commander, `required` means that the option takes a value.
+      pendingOption = option?.required ? option : undefined;
+    } else if (subcommand) {
+      command = subcommand;
+    } else if (!isHelpCommand) {
+      argumentIndex++;
+    }
+  }
+  return { command, argumentIndex, pendingOption };
+}
+
 /**
  * Returns every word that may come next. The words before the cursor (`before`) determine the subcommand, and which
  * argument or option value is expected.
@@ -24,24 +57,13 @@ export function completeWords(program: Command, words: readonly string[]): Compl
 function candidatesAfter(program: Command, before: readonly string[], current: string): CompletionCandidate[] {
   // Everything after `--` belongs to the user's command.
   if (before.includes("--")) return [];
-  let command = program;
-  // The index of the next positional argument. `help` before a subcommand does not count as one.
-  let argumentIndex = 0;
-  /** The option whose value comes next. */
-  let pendingOption: Option | undefined;
-  for (const word of before) {
-    const subcommand = command.commands.find((child) => [child.name(), ...child.aliases()].includes(word));
-    if (pendingOption) pendingOption = undefined;
-    else if (word.startsWith("-")) {
-      const option = findOption(command, word);
-      // In Commander, `required` means that the option takes a value.
-      pendingOption = option?.required ? option : undefined;
-    } else if (subcommand) command = subcommand;
-    else if (word !== "help" || command.commands.length === 0) argumentIndex++;
-  }
+  const { command, argumentIndex, pendingOption } = findPosition(program, before);
   if (pendingOption) return toCandidates(pendingOption.argChoices);
+
+  // Complete the value in `--flag=value`.
   const [, flag] = /^(--[^=]+)=/.exec(current) ?? [];
   if (flag) return toCandidates(findOption(command, flag)?.argChoices, `${flag}=`);
+
   const help = command.createHelp();
   if (current.startsWith("-"))
     return help.visibleOptions(command).flatMap(({ long, description }) => (long ? { word: long, description } : []));

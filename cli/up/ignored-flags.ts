@@ -4,7 +4,7 @@ import { platformOf } from "../../cluster/options/index.js";
 import { storageClassesFor } from "../../controllers/volume/index.js";
 import { POOL } from "../../kubelet/node/pools.js";
 import { formatStateFlag } from "../flags.js";
-import type { UpPlan } from "./plan.js";
+import type { UpFlags, UpPlan } from "./plan.js";
 
 /** Returns warnings for flags that have no effect with --memory. */
 export function ignoredInMemory({ specified }: UpPlan): string[] {
@@ -13,58 +13,72 @@ export function ignoredInMemory({ specified }: UpPlan): string[] {
     .map((flag) => `--${flag} has no effect with --memory: nothing is kept`);
 }
 
+async function nodeCountWarning({ client }: Cluster, flags: UpFlags): Promise<string | undefined> {
+  const { items } = await client.resource(NODES).list("");
+  if (items.length === flags.nodes) return undefined;
+  return `--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} nodes`;
+}
+
+async function nodePoolsWarning(
+  { client }: Cluster,
+  flags: UpFlags,
+  pools: readonly NodePool[] = [],
+): Promise<string | undefined> {
+  const { items } = await client.resource(NODES).list("");
+  const countNodes = (pool: string): number => items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
+  if (pools.every(({ name, count = 1 }) => countNodes(name) === count)) return undefined;
+  const option = typeof flags.nodePools === "string" ? `--node-pools ${flags.nodePools}` : "nodePools";
+  return `${option} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`;
+}
+
+async function storageClassesWarning({ client }: Cluster, flags: UpFlags): Promise<string | undefined> {
+  const { items } = await client.resource(STORAGE_CLASSES).list("");
+  const expected = storageClassesFor(platformOf(flags.environment));
+  const allExist = expected.every((storageClass) =>
+    items.some(
+      (item) => item.metadata.name === storageClass.metadata.name && item.provisioner === storageClass.provisioner,
+    ),
+  );
+  const matchesEnvironment = expected.length === 0 ? items.length === 0 : allExist;
+  if (matchesEnvironment) return undefined;
+  return `--environment ${flags.environment} has no effect on storage classes: the cluster already exists and keeps its own`;
+}
+
+async function systemPodsWarning({ client }: Cluster, flags: UpFlags): Promise<string | undefined> {
+  if (flags.environment !== "kind-full") return undefined;
+  const { items } = await client.resource(DEPLOYMENTS).list("kube-system");
+  if (items.some(({ metadata }) => metadata.name === "coredns")) return undefined;
+  return "--environment kind-full adds no system pods: the cluster already exists";
+}
+
+async function serviceRangeWarning({ client }: Cluster, flags: UpFlags): Promise<string | undefined> {
+  const { items } = await client.resource(SERVICE_CIDRS).list("");
+  if (items.some(({ spec }) => spec.cidrs?.includes(flags.serviceClusterIpRange))) return undefined;
+  return "--service-cluster-ip-range has no effect on Services: the cluster already exists and keeps its range";
+}
+
 /** Returns warnings for creation-time flags whose values differ from the existing cluster's. */
 export async function ignoredByExistingCluster(
   { flags, specified }: UpPlan,
-  { client, made }: Cluster,
+  cluster: Cluster,
   pools: readonly NodePool[] | undefined,
 ): Promise<string[]> {
-  const isSetForExisting = (flag: string): boolean => !made && flag in specified;
-  const warnings: string[] = [];
-  if (isSetForExisting("nodes")) {
-    const { items } = await client.resource(NODES).list("");
-    if (items.length !== flags.nodes)
-      warnings.push(`--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} nodes`);
+  const isNewCluster = cluster.made;
+  if (isNewCluster) return [];
+
+  const results: (string | undefined)[] = [];
+  if ("nodes" in specified) results.push(await nodeCountWarning(cluster, flags));
+  if ("nodePools" in specified) results.push(await nodePoolsWarning(cluster, flags, pools));
+  if ("environment" in specified) {
+    results.push(await storageClassesWarning(cluster, flags));
+    results.push(await systemPodsWarning(cluster, flags));
   }
-  if (isSetForExisting("nodePools")) {
-    const { items } = await client.resource(NODES).list("");
-    const countNodes = (pool: string): number =>
-      items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
-    if (pools?.some(({ name, count = 1 }) => countNodes(name) !== count))
-      warnings.push(
-        `${typeof flags.nodePools === "string" ? `--node-pools ${flags.nodePools}` : "nodePools"} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`,
-      );
-  }
-  if (isSetForExisting("environment")) {
-    const { items } = await client.resource(STORAGE_CLASSES).list("");
-    const expected = storageClassesFor(platformOf(flags.environment));
-    const allExist = expected.every((storageClass) =>
-      items.some(
-        (item) => item.metadata.name === storageClass.metadata.name && item.provisioner === storageClass.provisioner,
-      ),
-    );
-    if (!allExist || (expected.length === 0 && items.length > 0))
-      warnings.push(
-        `--environment ${flags.environment} has no effect on storage classes: the cluster already exists and keeps its own`,
-      );
-  }
-  if (isSetForExisting("environment") && flags.environment === "kind-full") {
-    const { items } = await client.resource(DEPLOYMENTS).list("kube-system");
-    if (!items.some(({ metadata }) => metadata.name === "coredns"))
-      warnings.push("--environment kind-full adds no system pods: the cluster already exists");
-  }
-  if (isSetForExisting("serviceClusterIpRange")) {
-    const { items } = await client.resource(SERVICE_CIDRS).list("");
-    if (!items.some(({ spec }) => spec.cidrs?.includes(flags.serviceClusterIpRange)))
-      warnings.push(
-        "--service-cluster-ip-range has no effect on Services: the cluster already exists and keeps its range",
-      );
-  }
-  if (warnings.length > 0)
-    warnings.push(
-      flags.name
-        ? `to recreate the cluster, first run: mockube down --delete ${formatStateFlag(flags.state)}`
-        : "for a new cluster, use another folder: --state DIR",
-    );
-  return warnings;
+  if ("serviceClusterIpRange" in specified) results.push(await serviceRangeWarning(cluster, flags));
+  const warnings = results.filter((warning) => warning !== undefined);
+  if (warnings.length === 0) return [];
+
+  const advice = flags.name
+    ? `to recreate the cluster, first run: mockube down --delete ${formatStateFlag(flags.state)}`
+    : "for a new cluster, use another folder: --state DIR";
+  return [...warnings, advice];
 }

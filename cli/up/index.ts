@@ -7,7 +7,6 @@ import path from "node:path";
 import { Command } from "commander";
 import { UserError } from "../../client/user-error.js";
 import { openAuditLog } from "../../cluster/audit/flags.js";
-import { createDeferred } from "../../cluster/deferred.js";
 import { limitHeapGrowth, releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { Cluster, ClusterOptions } from "../../cluster/index.js";
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
@@ -20,11 +19,9 @@ import { makeFolder, removeEmpty } from "../../cluster/state/make-folder.js";
 import { describeLockHolder } from "../../cluster/state/process-file.js";
 import { writeUpOptions } from "../../cluster/state/up-options.js";
 import { StorageError } from "../../storage/index.js";
-import { whenOrphaned } from "../../testing/envtest/parent.js";
 import { assertPortFree, type ClusterPage, openPage } from "../../ui/server/index.js";
-import { probePipe, untilBrokenPipe } from "../broken-pipe.js";
+import { probePipe } from "../broken-pipe.js";
 import { addClusterFlags, anonymousAccessWarning } from "../cluster-flags.js";
-import { exportOnExit } from "../data/export-on-exit.js";
 import { findMissingClasses } from "../data/storage-classes.js";
 import { watchForMissingDefaultClass } from "../default-class-notice.js";
 import { DEFAULT_STATE } from "../flags.js";
@@ -33,11 +30,11 @@ import { pruneRegistry, registerCluster, unregisterCluster } from "../lifecycle/
 import type { ClusterStatus, StartReport } from "../lifecycle/types.js";
 import { createLog } from "../log.js";
 import { print, printJson, printStderr, warn } from "../print.js";
-import { untilSignal } from "../signals.js";
 import { type Spinner, spinner } from "../spinner.js";
 import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
 import { formatFlags, planUp, type UpFlags, type UpPlan } from "./plan.js";
 import { readUpRequest } from "./request.js";
+import { UpShutdown } from "./shutdown.js";
 import { buildStatus, downCommandLine, formatSummary } from "./summary.js";
 
 export function upCommand(): Command {
@@ -71,18 +68,25 @@ async function up(command: Command, launcher: Launcher | undefined): Promise<voi
     throw new UserError("--internal-kubeconfig requires --san NAME, the name by which other containers reach this one");
   if (!launcher && (await reuseRunning(plan))) return;
   if (flags.detach && !launcher) return upDetached(flags, request.config);
+
   try {
     await runCluster(plan, launcher);
   } catch (error) {
-    const isLocked = error instanceof StorageError && error.code === "locked";
-    const isPortTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
-    // a concurrent command may have started the cluster first
-    if ((isLocked || isPortTaken) && (await reuseRunning(plan, launcher, isLocked))) return;
-    if (isLocked) throw new UserError(describeLocked(flags));
-    const resumed = formatFlags(plan.resumed);
-    if (resumed) warn(`${flags.name} has saved options, which flags override and --config replaces: ${resumed}`);
-    throw error;
+    await reuseRunningOrThrow(error, plan, launcher);
   }
+}
+
+/** Handles a failed run. A concurrent command may have started the cluster first, which --if-not-running accepts. */
+async function reuseRunningOrThrow(error: unknown, plan: UpPlan, launcher: Launcher | undefined): Promise<void> {
+  const { flags } = plan;
+  const isLocked = error instanceof StorageError && error.code === "locked";
+  const isPortTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
+  if ((isLocked || isPortTaken) && (await reuseRunning(plan, launcher, isLocked))) return;
+
+  if (isLocked) throw new UserError(describeLocked(flags));
+  const resumed = formatFlags(plan.resumed);
+  if (resumed) warn(`${flags.name} has saved options, which flags override and --config replaces: ${resumed}`);
+  throw error;
 }
 
 const describeLocked = (flags: UpFlags): string =>
@@ -129,49 +133,22 @@ function printReport(
 async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise<void> {
   const { flags } = plan;
   const startedAt = performance.now();
-  // listen early, so that Ctrl-C during startup also stops the cluster cleanly
-  const signalled = untilSignal();
-  const parentPid = process.ppid;
-  const orphaned = new Promise<false>((resolve) => {
-    if (flags.endWithParent) whenOrphaned(() => resolve(false), parentPid);
-  });
-  const brokenPipe = untilBrokenPipe();
+  // Listen early, so that Ctrl-C during startup also stops the cluster cleanly.
+  const shutdown = new UpShutdown(flags);
+
   const unsupportedNode = unsupportedNodeMessage(process.versions.node);
   if (unsupportedNode) printStderr(`Warning: ${unsupportedNode}`);
   const options = await toClusterOptions(flags, warn);
   if (flags.memory) warn(...ignoredInMemory(plan));
-  const requiredFolders = [
-    !flags.memory && flags.state,
-    flags.exportOnExit,
-    flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig)),
-  ];
-  const createdFolders: string[] = [];
-  for (const folder of requiredFolders) if (folder) createdFolders.unshift(...(await makeFolder(path.resolve(folder))));
+  const createdFolders = await createRequiredFolders(flags);
   const audit = await openAuditLog(flags, warn);
   const progress = await spinner(flags.json);
   // Import the cluster code lazily, so that it does not slow down `--help`.
   const { startCluster } = await import("../../cluster/index.js");
+
   const notices: string[] = [];
   let cluster: Cluster;
   let page: ClusterPage | undefined;
-  const ready = createDeferred();
-  const internalStop = createDeferred();
-  let stateLostError: Error | undefined;
-  let status: ClusterStatus;
-  let pendingExport: Promise<void> | undefined;
-  const exportOnce = (): Promise<void> => (pendingExport ??= exportOnExit(cluster, flags));
-  const lifecycle: ClusterOptions["lifecycle"] = {
-    status: () => ready.promise.then(() => status),
-    async stop() {
-      await ready.promise;
-      // Export before responding, so that `mockube down` can report a failure while the objects still exist.
-      await exportOnce().catch((error: unknown) => {
-        pendingExport = undefined;
-        throw error;
-      });
-      setImmediate(internalStop.fulfill);
-    },
-  };
   const pageAddress = { host: flags.pageHost, port: flags.pagePort };
   try {
     if (flags.page) await assertPortFree(pageAddress);
@@ -183,14 +160,11 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
       audit: audit.settings,
       requests: false,
       page: () => page?.url,
-      lifecycle,
+      lifecycle: shutdown.lifecycle,
       log: await createLog(flags.logLevel),
       onProgress: progress.step,
       onNotice: (notice) => notices.push(notice),
-      onStateLost(error) {
-        stateLostError = error;
-        internalStop.fulfill();
-      },
+      onStateLost: (error) => shutdown.markStateLost(error),
     });
   } catch (error) {
     progress.fail();
@@ -199,6 +173,7 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
     await audit.close();
     throw error;
   }
+
   try {
     if (!flags.memory) recordOptions(plan);
     if (flags.internalKubeconfig && flags.san) {
@@ -211,39 +186,59 @@ async function runCluster(plan: UpPlan, launcher: Launcher | undefined): Promise
     await cluster.stop();
     throw error;
   }
-  status = buildStatus(cluster, plan, page, launcher?.log);
+
+  const status = buildStatus(cluster, plan, page, launcher?.log);
   if (!flags.memory || launcher) registerCluster(status);
-  ready.fulfill();
+  shutdown.markReady(cluster, status);
   const report = { status, summary: await formatSummary(cluster, plan, status) };
   if (!launcher) printReport(report, flags, progress, startedAt);
   warn(...notices, ...anonymousAccessWarning(flags));
-  warn(...(await ignoredByExistingCluster(plan, cluster, options.nodePools)));
-  if (flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
-  if (createControllerFilter(options.controllers ?? true)("persistentvolume"))
-    watchForMissingDefaultClass(cluster.informers, "up", warn);
-  // The default context name was taken, so another cluster in this kubeconfig may still be running.
-  if (launcher && flags.memory && status.context !== "mockube") await warnOfOtherClusters(flags);
+  await warnAboutContents(plan, cluster, options);
+  if (launcher && flags.memory) await warnOfOtherClusters(flags, status);
   launcher?.report(report);
+
   releaseMemoryWhenIdle();
   probePipe();
-  const stopRequested = Promise.race([signalled, internalStop.promise, ...(launcher ? [launcher.abandoned] : [])]);
-  // A broken pipe or a dead parent also stops the cluster, but without a message.
-  const wasRequested = await Promise.race([stopRequested.then(() => true), brokenPipe, orphaned]);
-  if (wasRequested) printStderr("", "Stopping");
+  await shutdown.untilTriggered(launcher);
   try {
-    if (stateLostError) throw stateLostError;
-    await exportOnce();
+    await shutdown.exportBeforeExit(cluster);
   } finally {
     page?.close();
     await cluster.stop();
     await audit.close();
   }
+
   // Prune the registry of clusters, so that entries for temporary state folders do not accumulate.
   pruneRegistry();
   if (!launcher || !flags.memory) return;
   unregisterCluster(status);
-  // the log of a cluster in memory is a temporary file
+  // The log of a cluster in memory is a temporary file.
   await rm(launcher.log, { force: true });
+}
+
+/** Creates the folders that the flags refer to. Returns the new ones, so that a failed start can remove them. */
+async function createRequiredFolders(flags: UpFlags): Promise<string[]> {
+  const requiredFolders = [
+    !flags.memory && flags.state,
+    flags.exportOnExit,
+    flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig)),
+  ];
+  const createdFolders: string[] = [];
+  for (const folder of requiredFolders) {
+    if (folder) createdFolders.unshift(...(await makeFolder(path.resolve(folder))));
+  }
+  return createdFolders;
+}
+
+/**
+ * Warns about flags that an existing cluster ignores, and about missing storage classes, now or when a claim needs the
+ * default class.
+ */
+async function warnAboutContents(plan: UpPlan, cluster: Cluster, options: ClusterOptions): Promise<void> {
+  warn(...(await ignoredByExistingCluster(plan, cluster, options.nodePools)));
+  if (plan.flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
+  const isControllerEnabled = createControllerFilter(options.controllers ?? true);
+  if (isControllerEnabled("persistentvolume")) watchForMissingDefaultClass(cluster.informers, "up", warn);
 }
 
 /**
@@ -258,9 +253,13 @@ function recordOptions({ flags, record }: UpPlan): void {
   }
 }
 
-async function warnOfOtherClusters(flags: UpFlags): Promise<void> {
+/** If the default context name was taken, another cluster in this kubeconfig may still be running. */
+async function warnOfOtherClusters(flags: UpFlags, ownStatus: ClusterStatus): Promise<void> {
+  if (ownStatus.context === "mockube") return;
   const { findInMemory } = await import("../lifecycle/find.js");
-  for (const { context, status } of await findInMemory(flags.kubeconfig ?? "", (pid) => pid !== process.pid))
+  const otherClusters = await findInMemory(flags.kubeconfig ?? "", (pid) => pid !== process.pid);
+  for (const { context, status } of otherClusters) {
     if (status.log)
       warn(`the cluster of context ${context} is still running: repeat \`${downCommandLine(flags)}\` to stop it too`);
+  }
 }

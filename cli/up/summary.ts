@@ -46,72 +46,84 @@ export function buildStatus(
   };
 }
 
+/** Formats one line of the summary. A line with an empty name continues the entry above it. */
+const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
+
 export async function formatSummary(
   cluster: Cluster,
   plan: UpPlan,
   { page, log, droppedOptions }: ClusterStatus,
 ): Promise<readonly string[]> {
   const { flags } = plan;
+  const lines = [...addressLines(cluster, flags, page), ...storageAndLogLines(flags, log)];
+
+  lines.push(line("cluster", `${await describeContents(cluster, plan)}, pace ${flags.pace}`));
   const resumed = formatFlags(plan.resumed);
-  const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
+  if (resumed) lines.push(line("", `with its saved options: ${resumed}`));
+  if (droppedOptions) lines.push(line("", `options of the last start that are not in effect: ${droppedOptions}`));
+  return [...lines, ...kubeconfigLines(cluster, flags)];
+}
+
+/** Lists the addresses that the cluster listens on. */
+function addressLines(cluster: Cluster, flags: UpFlags, pageUrl: string | undefined): string[] {
   const displayHost = flags.host.includes(":") ? `[${flags.host}]` : flags.host;
-  const stateLocation = flags.memory ? "in memory" : flags.state;
-  return [
-    line("API", cluster.url),
-    ...(page ? [line("page", page)] : []),
-    line("DNS", `${displayHost}:${cluster.dnsPort} (UDP and TCP)`),
-    ...(cluster.grpcPort
-      ? [line("", `${displayHost}:${cluster.grpcPort} (gRPC${flags.grpcPlaintext ? ", plain text" : ""})`)]
-      : []),
-    ...Object.entries(cluster.dnsExtra).map(([mode, port]) => line("", `${displayHost}:${port} (pods ${mode})`)),
-    ...(cluster.controlPort ? [line("control", `${displayHost}:${cluster.controlPort} (gRPC)`)] : []),
-    ...(cluster.etcd
-      ? [
-          line("etcd", `https://${displayHost}:${cluster.etcd.port}`),
-          line("", `for etcdctl: . ${quote(path.join(cluster.etcd.folder, "env"))}`),
-        ]
-      : []),
-    ...(cluster.ingress ? [line("ingress", `http://localhost:${cluster.ingress.port}`)] : []),
-    ...(cluster.ingress?.tlsPort ? [line("", `https://localhost:${cluster.ingress.tlsPort}`)] : []),
-    line("state", stateLocation),
-    ...(log ? [line("log", log), line("process", `${process.pid}, stop it with: ${downCommandLine(flags)}`)] : []),
-    ...(flags.auditLogPath && flags.auditLogPath !== "-" ? [line("audit log", flags.auditLogPath)] : []),
-    ...(!flags.memory && sqliteName() === "node:sqlite"
-      ? [line("", "using Node's built-in SQLite, because better-sqlite3 does not run here")]
-      : []),
-    line("cluster", `${await describeContents(cluster, plan)}, pace ${flags.pace}`),
-    ...(resumed ? [line("", `with its saved options: ${resumed}`)] : []),
-    ...(droppedOptions ? [line("", `options of the last start that are not in effect: ${droppedOptions}`)] : []),
-    ...kubeconfigLines(cluster, flags, line),
-  ];
+  const lines = [line("API", cluster.url)];
+  if (pageUrl) lines.push(line("page", pageUrl));
+
+  lines.push(line("DNS", `${displayHost}:${cluster.dnsPort} (UDP and TCP)`));
+  if (cluster.grpcPort) {
+    const protocol = flags.grpcPlaintext ? "gRPC, plain text" : "gRPC";
+    lines.push(line("", `${displayHost}:${cluster.grpcPort} (${protocol})`));
+  }
+  for (const [mode, port] of Object.entries(cluster.dnsExtra)) {
+    lines.push(line("", `${displayHost}:${port} (pods ${mode})`));
+  }
+
+  if (cluster.controlPort) lines.push(line("control", `${displayHost}:${cluster.controlPort} (gRPC)`));
+  if (cluster.etcd) {
+    lines.push(
+      line("etcd", `https://${displayHost}:${cluster.etcd.port}`),
+      line("", `for etcdctl: . ${quote(path.join(cluster.etcd.folder, "env"))}`),
+    );
+  }
+  if (cluster.ingress) lines.push(line("ingress", `http://localhost:${cluster.ingress.port}`));
+  if (cluster.ingress?.tlsPort) lines.push(line("", `https://localhost:${cluster.ingress.tlsPort}`));
+  return lines;
+}
+
+/** Describes where the state and the logs are. Only a background process has a `log` file. */
+function storageAndLogLines(flags: UpFlags, log: string | undefined): string[] {
+  const lines = [line("state", flags.memory ? "in memory" : flags.state)];
+  if (log) lines.push(line("log", log), line("process", `${process.pid}, stop it with: ${downCommandLine(flags)}`));
+  if (flags.auditLogPath && flags.auditLogPath !== "-") lines.push(line("audit log", flags.auditLogPath));
+  if (!flags.memory && sqliteName() === "node:sqlite") {
+    lines.push(line("", "using Node's built-in SQLite, because better-sqlite3 does not run here"));
+  }
+  return lines;
 }
 
 /** Describes the kubeconfig's location and any change of context. */
-function kubeconfigLines(
-  { context }: Cluster,
-  flags: UpFlags,
-  line: (name: string, value: string) => string,
-): string[] {
+function kubeconfigLines({ context }: Cluster, flags: UpFlags): string[] {
   if (!context) return ["", "  no kubeconfig was written: specify a path with --kubeconfig FILE"];
   const file = path.resolve(flags.kubeconfig || path.join(flags.state, "kubeconfig"));
   const { context: name, previous } = context;
-  // if the file has several mockube clusters, the suggested command needs --state
-  const stateFlag =
-    (flags.name || previous?.startsWith("mockube")) && !flags.memory
-      ? ` ${formatStateFlag(path.resolve(flags.state))}`
-      : "";
-  return [
-    line("kubeconfig", file),
-    ...(previous || name !== "mockube" ? [line("context", `${name}${previous ? ` (${previous} before)` : ""}`)] : []),
-    "",
-    // KUBECONFIG is a list, so a path that contains its separator needs a flag
-    ...(file.includes(path.delimiter)
-      ? [`  kubectl --kubeconfig ${quote(file)}`]
-      : setVariableCommands("KUBECONFIG", file).map((command) => `  ${command}`)),
-    ...(previous
-      ? [`  mockube kubeconfig --remove${stateFlag} --kubeconfig ${quote(file)}   # back to ${previous}`]
-      : []),
-  ];
+
+  const lines = [line("kubeconfig", file)];
+  if (previous) lines.push(line("context", `${name} (${previous} before)`));
+  else if (name !== "mockube") lines.push(line("context", name));
+  lines.push("");
+
+  // KUBECONFIG is a list, so a path that contains the list separator must be passed with a flag.
+  if (file.includes(path.delimiter)) lines.push(`  kubectl --kubeconfig ${quote(file)}`);
+  else lines.push(...setVariableCommands("KUBECONFIG", file).map((command) => `  ${command}`));
+
+  if (previous) {
+    // If the file has several mockube clusters, the suggested command needs --state.
+    const needsStateFlag = (flags.name || previous.startsWith("mockube")) && !flags.memory;
+    const stateFlag = needsStateFlag ? ` ${formatStateFlag(path.resolve(flags.state))}` : "";
+    lines.push(`  mockube kubeconfig --remove${stateFlag} --kubeconfig ${quote(file)}   # back to ${previous}`);
+  }
+  return lines;
 }
 
 /** Describes the cluster's nodes, and whether it is new, imported or resumed. */

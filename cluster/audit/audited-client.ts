@@ -21,53 +21,65 @@ type Annotate = NonNullable<WriteOptions["annotate"]>;
 export const auditedClient = (inner: Client, broadcaster: AuditBroadcaster, user: string, agent: string): Client =>
   interceptClient(inner, createAuditInterceptor(broadcaster), user, agent);
 
-function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientInterceptor {
-  const runAudited = async <R>(
-    { ref, user, agent }: ClientScope,
-    { verb, namespace, name = "", subresource = "", body }: ClientCall,
-    run: CallRunner<R>,
-  ): Promise<R> => {
-    const { group, version, resource } = ref;
-    const identity = userInfoFor(user);
-    const pathSegments = [
-      group ? `apis/${group}` : "api",
+/** Builds the path that the call would have as an HTTP request. */
+function requestPath({ ref }: ClientScope, { verb, namespace, name = "", subresource = "" }: ClientCall): string {
+  const { group, version, resource } = ref;
+  const postsToCollection = verb === "create" && !subresource;
+  const pathSegments = [
+    group ? `apis/${group}` : "api",
+    version,
+    namespace && `namespaces/${namespace}`,
+    resource,
+    postsToCollection ? "" : name,
+    subresource,
+  ];
+  return `/${pathSegments.filter(Boolean).join("/")}`;
+}
+
+async function runAudited<R>(
+  broadcaster: AuditBroadcaster,
+  scope: ClientScope,
+  call: ClientCall,
+  run: CallRunner<R>,
+): Promise<R> {
+  const { group, version, resource } = scope.ref;
+  const { verb, namespace, name = "", subresource = "", body } = call;
+  const identity = userInfoFor(scope.user);
+  const recording = broadcaster.record({
+    auditID: randomUUID(),
+    requestURI: requestPath(scope, call),
+    sourceIPs: [],
+    userAgent: scope.agent,
+    getAttributes: () => ({
+      attributes: { user: identity, verb, group, resource, subresource, namespace, name },
       version,
-      namespace && `namespaces/${namespace}`,
-      resource,
-      verb !== "create" || subresource ? name : "",
-      subresource,
-    ];
-    const recording = broadcaster.record({
-      auditID: randomUUID(),
-      requestURI: `/${pathSegments.filter(Boolean).join("/")}`,
-      sourceIPs: [],
-      userAgent: agent,
-      getAttributes: () => ({
-        attributes: { user: identity, verb, group, resource, subresource, namespace, name },
-        version,
-      }),
-    });
-    recording.authenticated(identity);
-    if (body !== undefined) recording.logRequestObject((body as Partial<ApiObject>).metadata, () => goJson(body));
-    try {
-      const result = await run({ annotate: (...annotation) => recording.annotate(...annotation) });
-      if (result !== undefined) recording.logResponseObject(undefined, () => goJson(result));
-      recording.started(verb === "create" ? 201 : 200);
-      return result;
-    } catch (error) {
-      // The cluster has stopped, so record no response.
-      if (error instanceof StorageError && error.code === "closed") throw error;
-      if (error instanceof ApiError) recording.logResponseObject(error.status, () => goJson(error.status));
-      recording.started(error instanceof ApiError ? error.code : 500);
-      throw error;
-    }
-  };
+    }),
+  });
+  recording.authenticated(identity);
+  if (body !== undefined) recording.logRequestObject((body as Partial<ApiObject>).metadata, () => goJson(body));
+
+  try {
+    const result = await run({ annotate: (...annotation) => recording.annotate(...annotation) });
+    if (result !== undefined) recording.logResponseObject(undefined, () => goJson(result));
+    recording.started(verb === "create" ? 201 : 200);
+    return result;
+  } catch (error) {
+    // The cluster has stopped, so record no response.
+    if (error instanceof StorageError && error.code === "closed") throw error;
+    if (error instanceof ApiError) recording.logResponseObject(error.status, () => goJson(error.status));
+    recording.started(error instanceof ApiError ? error.code : 500);
+    throw error;
+  }
+}
+
+function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientInterceptor {
   return {
     get isIdle() {
       return broadcaster.isEmpty;
     },
     async intercept(scope, call, run) {
-      if (!call.written) return runAudited(scope, call, run);
+      if (!call.written) return runAudited(broadcaster, scope, call, run);
+
       // The body of a `modify` call is known only after it has run. So run the call first and buffer its annotations.
       // If it wrote anything, replay its result through the audit log.
       const annotations: Parameters<Annotate>[] = [];
@@ -75,7 +87,7 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
       await result.catch(() => {});
       const body = call.written();
       if (body === undefined) return result;
-      return runAudited(scope, { ...call, body }, ({ annotate } = {}) => {
+      return runAudited(broadcaster, scope, { ...call, body }, ({ annotate } = {}) => {
         for (const annotation of annotations) annotate?.(...annotation);
         return result;
       });

@@ -23,11 +23,12 @@ export type Apply = <T extends object = AnyObject>(what: string | object, option
 /** Fields that `kubectl get -o yaml` saves, but clients cannot set. */
 const SERVER_SET_FIELDS = ["managedFields", "resourceVersion", "uid", "creationTimestamp", "generation", "selfLink"];
 
-const withSource = (source: string, error: ApiError): ApiError =>
-  new ApiError(
-    { ...error.status, message: `${source}: ${error.status.message ?? error.status.reason}` },
-    error.headers,
-  );
+/** Prefixes the message of an API error with the source of the manifest. Returns other errors unchanged. */
+function withSource(source: string, error: unknown): unknown {
+  if (!(error instanceof ApiError)) return error;
+  const message = `${source}: ${error.status.message ?? error.status.reason}`;
+  return new ApiError({ ...error.status, message }, error.headers);
+}
 
 /** Resolves an object's kind. For an unknown kind, throws kubectl's error and names any apiVersion that serves it. */
 function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" }: ApiObject): Kind {
@@ -48,11 +49,9 @@ function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject)
     `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${reason}`;
   try {
     const { strictErrors } = decodeForRelease(kinds.release, () => decodeValue(kind.schema, object));
-    return strictErrors.length > 0
-      ? formatError(
-          `strict decoding error: ${strictErrors.map((message) => withFieldSuggestion(kind.schema, message)).join(", ")}`,
-        )
-      : undefined;
+    if (strictErrors.length === 0) return undefined;
+    const messages = strictErrors.map((message) => withFieldSuggestion(kind.schema, message));
+    return formatError(`strict decoding error: ${messages.join(", ")}`);
   } catch (error) {
     if (error instanceof DecodeError) return formatError(error.message);
     throw error;
@@ -86,20 +85,26 @@ async function applyOne(context: CallContext, object: ApiObject, defaultNamespac
   const kind = resolveObjectKind(context, object);
   const message = validateStrictly(context, kind, object);
   if (message !== undefined) throw badRequest(message);
+
   const metadata = Object.fromEntries(
     Object.entries(object.metadata).filter(([field]) => !SERVER_SET_FIELDS.includes(field)),
   );
   const namespace = kind.namespaced ? object.metadata.namespace || defaultNamespace : "";
   const desired = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
+
   const client = context.client.resource(kind);
   const { name } = object.metadata;
   // An object with only `generateName` cannot be applied, so it is created, with a new name on each call.
-  return copyWithTypeMeta(
-    kind,
-    await (name
-      ? client.patch(namespace, name, "application/apply-patch+yaml", desired, { force: true })
-      : client.create(namespace, desired)),
-  );
+  const stored = name
+    ? await client.patch(namespace, name, "application/apply-patch+yaml", desired, { force: true })
+    : await client.create(namespace, desired);
+  return copyWithTypeMeta(kind, stored);
+}
+
+function noObjectsError(what: string | object): ApiError {
+  const isPath = typeof what === "string" && !isManifestText(what);
+  const detail = isPath ? `: there are none in ${what}` : "";
+  return badRequest(`no objects passed to apply${detail}`);
 }
 
 export function createApplyCall(context: CallContext): Apply {
@@ -107,18 +112,16 @@ export function createApplyCall(context: CallContext): Apply {
   return async <T extends object>(what: string | object, options: NamespacedOptions = {}): Promise<T[]> => {
     validateCallOptions("apply", options, NAMESPACE_RULES);
     const manifests = await loadManifests(what);
-    if (manifests.length === 0)
-      throw badRequest(
-        `no objects passed to apply${typeof what === "string" && !isManifestText(what) ? `: there are none in ${what}` : ""}`,
-      );
+    if (manifests.length === 0) throw noObjectsError(what);
     validateManifests(context, manifests);
+
     const applied = new Map<ManifestObject, AnyObject>();
     for (const item of sortByInstallOrder(manifests)) {
       const { object, source } = item;
       try {
         applied.set(item, await applyOne(context, object, options.namespace || "default"));
       } catch (error) {
-        throw error instanceof ApiError ? withSource(source, error) : error;
+        throw withSource(source, error);
       }
       if (isCrd(object)) await wait(`customresourcedefinitions/${object.metadata.name}`, "ready");
       // Wait for a controller to create the namespace's default service account, which its pods need.

@@ -1,4 +1,5 @@
 import type { ApiObject } from "../../api/kinds/object.js";
+import type { ClientDeleteOptions } from "../../client/client.js";
 import { isNotFound } from "../../client/index.js";
 import { flag, isNonNegativeInteger, type OptionRule, oneOf, validateCallOptions } from "../options/rules.js";
 import type { CallContext } from "./context.js";
@@ -38,27 +39,35 @@ const RULES: Readonly<Record<keyof DeleteCallOptions, OptionRule>> = {
   cascade: oneOf(Object.keys(POLICIES)),
 };
 
+function toDeleteOptions({ gracePeriodSeconds, cascade }: DeleteCallOptions): ClientDeleteOptions {
+  return {
+    gracePeriodSeconds: gracePeriodSeconds == null ? undefined : Number(gracePeriodSeconds),
+    propagationPolicy: POLICIES[cascade ?? "background"],
+  };
+}
+
 export const createDeleteCall =
   (context: CallContext): DeleteCall =>
   async (reference, options = {}) => {
     validateCallOptions("delete", options, RULES);
     const selection = resolveSelection(context, reference, options);
     const { kind, namespace, name } = selection;
-    const grace = options.gracePeriodSeconds ?? undefined;
-    const deleteOptions = {
-      gracePeriodSeconds: grace === undefined ? undefined : Number(grace),
-      propagationPolicy: POLICIES[options.cascade ?? "background"],
-    };
+    const deleteOptions = toDeleteOptions(options);
     const objects = selectedObjects(context, selection);
-    for (const objectName of name === undefined ? objects.map(({ metadata }) => metadata.name ?? "") : [name]) {
+    const isBySelector = name === undefined;
+    const names = isBySelector ? objects.map(({ metadata }) => metadata.name ?? "") : [name];
+    // An object that the selector matched may have been deleted in the meantime.
+    const ignoresNotFound = options.ignoreNotFound || isBySelector;
+
+    for (const objectName of names) {
       try {
         await context.client.resource(kind).delete(namespace, objectName, deleteOptions);
       } catch (error) {
-        // a selected object may have been deleted in the meantime
-        if (isNotFound(error) && (options.ignoreNotFound || name === undefined)) continue;
+        if (ignoresNotFound && isNotFound(error)) continue;
         rethrowWithHint(context, { kind, namespace, name: objectName }, error);
       }
     }
+
     if (options.wait === false) return;
     const exists = ({ metadata }: ApiObject): boolean =>
       context.informers.informer(kind).get(namespace, metadata.name ?? "")?.metadata.uid === metadata.uid;

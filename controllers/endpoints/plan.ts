@@ -24,10 +24,12 @@ const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 /** The maximum number of addresses one Endpoints object may hold. */
 const MAX_ADDRESSES = 1000;
 
+/** Returns undefined if the pod has no IP of the Service's primary IP family. */
 function buildAddress(service: Service, pod: Pod): EndpointAddress | undefined {
   const family: string =
     service.spec?.ipFamilies?.[0] ?? (String(service.spec?.clusterIP ?? "").includes(":") ? "IPv6" : "IPv4");
-  const ip = podIPs(pod).find((a) => a.includes(":") === (family === "IPv6"));
+  const wantsIPv6 = family === "IPv6";
+  const ip = podIPs(pod).find((podIP) => podIP.includes(":") === wantsIPv6);
   if (!ip) return undefined;
   const hostname = endpointHostname(pod, service);
   const { namespace, name, uid } = pod.metadata;
@@ -39,9 +41,29 @@ function buildAddress(service: Service, pod: Pod): EndpointAddress | undefined {
   };
 }
 
+/** Resolves the Service's target ports for one pod, omitting named ports that the pod lacks. */
+function resolvePorts(service: Service, pod: Pod): EndpointPort[] {
+  const ports: EndpointPort[] = [];
+  for (const servicePort of service.spec?.ports ?? []) {
+    const port = findPort(pod, servicePort);
+    if (port === undefined) continue;
+    ports.push({
+      ...(servicePort.name ? { name: servicePort.name } : {}),
+      port,
+      protocol: servicePort.protocol ?? "TCP",
+      ...(servicePort.appProtocol !== undefined ? { appProtocol: servicePort.appProtocol } : {}),
+    });
+  }
+  return ports;
+}
+
 /** Builds the endpoint subsets from the Service's pods. Source: pkg/controller/endpoint syncService. */
 export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubset[] {
   const publishNotReady = service.spec?.publishNotReadyAddresses === true;
+  // Only a headless Service may have no ports.
+  const isHeadlessWithoutPorts = (service.spec?.ports ?? []).length === 0 && service.spec?.clusterIP === "None";
+
+  // Start with one subset for each pod and port. `repackSubsets` merges them.
   const subsets: EndpointSubset[] = [];
   for (const pod of pods) {
     if (!shouldPodBeInEndpoints(pod, publishNotReady)) continue;
@@ -52,24 +74,8 @@ export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubs
         publishNotReady || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
       );
     };
-    const ports = service.spec?.ports ?? [];
-    if (ports.length === 0) {
-      // Only a headless service may have no ports.
-      if (service.spec?.clusterIP === "None") addSubset([]);
-      continue;
-    }
-    for (const servicePort of ports) {
-      const port = findPort(pod, servicePort);
-      if (port === undefined) continue;
-      addSubset([
-        {
-          ...(servicePort.name ? { name: servicePort.name } : {}),
-          port,
-          protocol: servicePort.protocol ?? "TCP",
-          ...(servicePort.appProtocol !== undefined ? { appProtocol: servicePort.appProtocol } : {}),
-        },
-      ]);
-    }
+    if (isHeadlessWithoutPorts) addSubset([]);
+    for (const port of resolvePorts(service, pod)) addSubset([port]);
   }
   return repackSubsets(subsets);
 }
@@ -85,6 +91,7 @@ export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): Endpoi
   const readyCount = countAddresses(subsets, "addresses");
   const notReadyCount = countAddresses(subsets, "notReadyAddresses");
   if (readyCount + notReadyCount <= max) return subsets;
+
   // If the ready addresses alone exceed the limit, truncate them and drop the others. Otherwise truncate only the
   // addresses that are not ready.
   const truncatesReady = readyCount > max;
@@ -155,6 +162,19 @@ const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
   );
 };
 
+function isUpToDate(current: Endpoints, service: Service, wantedSubsets: readonly EndpointSubset[]): boolean {
+  const subsets = current.subsets ?? [];
+  const wanted = serializeSubsets(wantedSubsets);
+  const hasWantedSubsets = serializeSubsets(subsets) === wanted || serializeSubsets(repackSubsets(subsets)) === wanted;
+  const addressCount = countAddresses(subsets, "addresses") + countAddresses(subsets, "notReadyAddresses");
+  return (
+    hasWantedSubsets &&
+    labelsAreCorrect(current.metadata.labels ?? {}, service.metadata.labels ?? {}) &&
+    addressCount <= MAX_ADDRESSES &&
+    current.metadata.annotations?.[OVER_CAPACITY] === undefined
+  );
+}
+
 /**
  * Builds the desired Endpoints object, or returns undefined if `current` is up to date. `triggerTime` is in RFC 3339.
  * Source: syncService.
@@ -166,34 +186,23 @@ export function planEndpoints(
   triggerTime: string | undefined,
 ): Endpoints | undefined {
   const subsets = subsetsFor(service, pods);
-  const serviceLabels = service.metadata.labels ?? {};
-  const currentAddressCount = current
-    ? countAddresses(current.subsets ?? [], "addresses") + countAddresses(current.subsets ?? [], "notReadyAddresses")
-    : 0;
-  if (
-    current &&
-    (serializeSubsets(current.subsets ?? []) === serializeSubsets(subsets) ||
-      serializeSubsets(repackSubsets(current.subsets ?? [])) === serializeSubsets(subsets)) &&
-    labelsAreCorrect(current.metadata.labels ?? {}, serviceLabels) &&
-    currentAddressCount <= MAX_ADDRESSES &&
-    current.metadata.annotations?.[OVER_CAPACITY] === undefined
-  ) {
-    return undefined;
-  }
+  if (current && isUpToDate(current, service, subsets)) return undefined;
+
   const truncated = truncate(subsets);
   // `truncate` returns its argument if it drops nothing.
   const isOverCapacity = truncated !== subsets;
   const {
     [LAST_CHANGE_TRIGGER_TIME]: _,
     [OVER_CAPACITY]: _overCapacity,
-    ...rest
+    ...otherAnnotations
   } = current?.metadata.annotations ?? {};
   const annotations = {
-    ...rest,
+    ...otherAnnotations,
     ...(isOverCapacity ? { [OVER_CAPACITY]: "truncated" } : {}),
     ...(triggerTime ? { [LAST_CHANGE_TRIGGER_TIME]: triggerTime } : {}),
   };
-  const { [HEADLESS_SERVICE_LABEL]: _headless, ...labels } = serviceLabels;
+
+  const { [HEADLESS_SERVICE_LABEL]: _headless, ...labels } = service.metadata.labels ?? {};
   const { annotations: _oldAnnotations, ...metadata } = current?.metadata ?? {
     name: service.metadata.name,
     namespace: service.metadata.namespace,

@@ -1,4 +1,4 @@
-import type { EndpointAddress, Endpoints } from "../../api/kinds/schema/api/core.v1.js";
+import type { EndpointAddress, EndpointPort, Endpoints } from "../../api/kinds/schema/api/core.v1.js";
 import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discovery.v1.js";
 import type { SlicePort } from "../runtime/endpoints/hash.js";
 import { LAST_CHANGE_TRIGGER_TIME } from "../runtime/endpoints/pods.js";
@@ -24,14 +24,17 @@ export const MIRRORING_NAME = "endpointslicemirroring-controller.k8s.io";
 const MAX_PER_SUBSET = 1000;
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
+type MirrorWarning = readonly [reason: string, message: string];
+
 interface MirrorPlan extends SliceChanges {
   /** The Warning Events to record for the Endpoints object. */
-  readonly warnings: readonly (readonly [reason: string, message: string])[];
+  readonly warnings: readonly MirrorWarning[];
 }
 
 const omitKeys = (map: Readonly<Record<string, string>> | undefined, ...keys: string[]): Record<string, string> =>
   Object.fromEntries(Object.entries(map ?? {}).filter(([k]) => !keys.includes(k)));
 
+/** Returns undefined if `ip` does not look like an IP address. */
 function familyOf(ip: string): AddressType | undefined {
   if (ip.includes(":")) return /^[0-9a-fA-F:.]+$/.test(ip) ? "IPv6" : undefined;
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(ip) ? "IPv4" : undefined;
@@ -43,6 +46,13 @@ const toEndpoint = (address: EndpointAddress, ready: boolean): Endpoint => ({
   ...(address.hostname ? { hostname: address.hostname } : {}),
   ...(address.targetRef ? { targetRef: address.targetRef } : {}),
   ...(address.nodeName ? { nodeName: address.nodeName } : {}),
+});
+
+const toSlicePort = (port: EndpointPort): SlicePort => ({
+  name: port.name ?? "",
+  port: port.port,
+  protocol: port.protocol ?? "TCP",
+  ...(port.appProtocol != null ? { appProtocol: port.appProtocol } : {}),
 });
 
 /** The endpoints that share an address type and ports. Each group is mirrored to one slice. */
@@ -65,6 +75,7 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
     const key = `${slice.addressType}-${portsKey(slice.ports)}`;
     existingByGroup.set(key, [...(existingByGroup.get(key) ?? []), slice]);
   }
+
   for (const [key, group] of groups) {
     const slices = existingByGroup.get(key) ?? [];
     if (group.endpoints.size === 0) {
@@ -76,33 +87,30 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
     if (!current) changes.create.push(buildMirrorSlice(endpoints, group));
     else if (!isUpToDate(current, endpoints, group)) changes.update.push(buildMirrorSlice(endpoints, group, current));
   }
-  for (const [key, slices] of existingByGroup) if (!groups.has(key)) changes.delete.push(...slices);
+  for (const [key, slices] of existingByGroup) {
+    if (!groups.has(key)) changes.delete.push(...slices);
+  }
   return { ...reuseDeletedSlices(changes, () => true), warnings };
 }
 
-function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: [string, string][] } {
+/** Groups the addresses by address type and ports. The warnings report the addresses that cannot be mirrored. */
+function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: MirrorWarning[] } {
   const groups = new Map<string, EndpointGroup>();
   let invalidCount = 0;
   let skippedCount = 0;
   for (const subset of repackSubsets(endpoints.subsets ?? [])) {
-    const ports = sortPorts(
-      (subset.ports ?? []).map((port) => ({
-        name: port.name ?? "",
-        port: port.port,
-        protocol: port.protocol ?? "TCP",
-        ...(port.appProtocol != null ? { appProtocol: port.appProtocol } : {}),
-      })),
-    );
+    const ports = sortPorts((subset.ports ?? []).map(toSlicePort));
     for (const type of ["IPv4", "IPv6"] as const) {
       const key = `${type}-${portsKey(ports)}`;
       if (!groups.has(key)) groups.set(key, { type, ports, endpoints: new Map() });
     }
+
     const addresses = [
-      ...(subset.addresses ?? []).map((address) => [address, true] as const),
-      ...(subset.notReadyAddresses ?? []).map((address) => [address, false] as const),
+      ...(subset.addresses ?? []).map((address) => ({ address, ready: true })),
+      ...(subset.notReadyAddresses ?? []).map((address) => ({ address, ready: false })),
     ];
     let addedCount = 0;
-    for (const [address, ready] of addresses) {
+    for (const { address, ready } of addresses) {
       if (addedCount >= MAX_PER_SUBSET) break;
       const type = familyOf(address.ip);
       if (!type) {
@@ -115,12 +123,17 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
     }
     skippedCount += addresses.length - addedCount;
   }
-  const warnings: [string, string][] = [];
-  if (invalidCount > 0)
+  return { groups, warnings: skippedAddressWarnings(skippedCount, invalidCount) };
+}
+
+function skippedAddressWarnings(skippedCount: number, invalidCount: number): MirrorWarning[] {
+  const warnings: MirrorWarning[] = [];
+  if (invalidCount > 0) {
     warnings.push([
       "InvalidIPAddress",
       `Skipped ${invalidCount} invalid IP addresses when mirroring to EndpointSlices`,
     ]);
+  }
   // `skippedCount` includes the invalid addresses. Any further skipped addresses exceeded MAX_PER_SUBSET.
   if (skippedCount > invalidCount) {
     warnings.push([
@@ -128,7 +141,7 @@ function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGrou
       `A max of ${MAX_PER_SUBSET} addresses can be mirrored to EndpointSlices per Endpoints subset. ${skippedCount} addresses were skipped`,
     ]);
   }
-  return { groups, warnings };
+  return warnings;
 }
 
 function isUpToDate(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {

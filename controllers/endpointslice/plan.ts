@@ -32,6 +32,7 @@ interface SlicePlanInput {
   node(name: string): Node | undefined;
   /** The Service's slices that this controller manages, excluding terminating ones. */
   readonly existing: readonly EndpointSlice[];
+  /** The maximum number of endpoints in one slice. Defaults to 100. */
   readonly maxEndpoints?: number;
   /** Returns each zone's fraction of the cluster's CPUs, for topology hints, or undefined if it cannot be computed. */
   shares?(): ZoneShares | undefined;
@@ -39,11 +40,18 @@ interface SlicePlanInput {
   readonly hints?: HintState;
 }
 
-interface SlicePlan extends SliceChanges {
+export interface SlicePlan extends SliceChanges {
   /** Errors in upstream's wording. Any error causes the Service to be retried. */
   readonly errors: readonly string[];
   readonly hints: HintState;
   readonly events: readonly HintEvent[];
+}
+
+/** The endpoints that share a port list, and can therefore share a slice. */
+interface SlicePortGroup {
+  readonly ports: SlicePort[];
+  /** Keyed by `endpointKey`. */
+  readonly endpoints: Map<string, Endpoint>;
 }
 
 /**
@@ -135,16 +143,45 @@ function planAddressType(
     if (!ownedBy(slice, service)) changes.delete.push(slice);
     else existingByPorts.set(portsKey(slice.ports), [...(existingByPorts.get(portsKey(slice.ports)) ?? []), slice]);
   }
-  const desiredByPorts = new Map<string, { ports: SlicePort[]; endpoints: Map<string, Endpoint> }>();
+
+  const desiredByPorts = groupEndpointsByPorts(input, type, errors);
+  for (const [key, group] of desiredByPorts) {
+    distributeEndpoints({ service, type, max }, existingByPorts.get(key) ?? [], group, changes);
+  }
+  for (const [key, slices] of existingByPorts) {
+    if (!desiredByPorts.has(key)) changes.delete.push(...slices);
+  }
+  const leavesNoSlice = existing.length === changes.delete.length && changes.create.length === 0;
+  if (leavesNoSlice) ensureEmptySlice(service, type, changes);
+
+  const changedNames = new Set([...changes.update, ...changes.delete].map((slice) => slice.metadata.name));
+  const unchanged = existing.filter((slice) => !changedNames.has(slice.metadata.name));
+  const hinted = withHints({ service, type, changes, unchanged, shares: input.shares }, hints);
+  return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => ownedBy(slice, service)) };
+}
+
+/**
+ * Builds the pods' endpoints, grouped by `portsKey`. Appends to `errors` for each pod that is skipped because its node
+ * is missing.
+ */
+function groupEndpointsByPorts(
+  input: SlicePlanInput,
+  type: AddressType,
+  errors: string[],
+): Map<string, SlicePortGroup> {
+  const { service } = input;
+  const includeTerminating = true;
+  const groups = new Map<string, SlicePortGroup>();
   for (const pod of input.pods) {
-    if (!shouldPodBeInEndpoints(pod, true)) continue;
+    if (!shouldPodBeInEndpoints(pod, includeTerminating)) continue;
     const ports = podPorts(service, pod);
     const key = portsKey(ports);
-    let group = desiredByPorts.get(key);
+    let group = groups.get(key);
     if (!group) {
       group = { ports, endpoints: new Map() };
-      desiredByPorts.set(key, group);
+      groups.set(key, group);
     }
+
     const node = pod.spec?.nodeName ? input.node(pod.spec.nodeName) : undefined;
     if (!node && !service.spec?.publishNotReadyAddresses) {
       const { namespace, name } = service.metadata;
@@ -156,28 +193,43 @@ function planAddressType(
     const endpoint = podEndpoint(pod, node, service, type);
     if (endpoint.addresses?.length) group.endpoints.set(endpointKey(endpoint), endpoint);
   }
-  for (const [key, group] of desiredByPorts)
-    distributeEndpoints({ service, type, max }, existingByPorts.get(key) ?? [], group, changes);
-  for (const [key, slices] of existingByPorts) if (!desiredByPorts.has(key)) changes.delete.push(...slices);
+  return groups;
+}
 
-  // A service always has a slice, even if it is empty.
-  if (existing.length === changes.delete.length && changes.create.length === 0) {
-    const emptySlice = newSlice(service, [], type, CONTROLLER_NAME);
-    // If the only slice is already empty, cancel its deletion instead of creating an identical one.
-    if (changes.delete.length === 1 && matchesEmptySlice(changes.delete[0], emptySlice)) changes.delete.length = 0;
-    else changes.create.push(emptySlice);
+/** Amends changes that would leave no slice. A Service always has a slice, even if the slice is empty. */
+function ensureEmptySlice(service: Service, type: AddressType, changes: SliceChanges): void {
+  const emptySlice = newSlice(service, [], type, CONTROLLER_NAME);
+  // If the only slice is already empty, cancel its deletion instead of creating an identical one.
+  if (changes.delete.length === 1 && matchesEmptySlice(changes.delete[0], emptySlice)) changes.delete.length = 0;
+  else changes.create.push(emptySlice);
+}
+
+/**
+ * Removes the endpoints that the slice already holds from `unplacedByKey`, and returns them in their wanted state.
+ * `hasChanged` tells whether they differ from the slice's current endpoints.
+ */
+function takeEndpointsOf(
+  slice: EndpointSlice,
+  unplacedByKey: Map<string, Endpoint>,
+): { kept: Endpoint[]; hasChanged: boolean } {
+  const kept: Endpoint[] = [];
+  let hasChangedEndpoint = false;
+  for (const endpoint of endpointsOf(slice)) {
+    const key = endpointKey(endpoint);
+    const wanted = unplacedByKey.get(key);
+    if (!wanted) continue;
+    if (!sameEndpoint(wanted, endpoint)) hasChangedEndpoint = true;
+    kept.push(wanted);
+    unplacedByKey.delete(key);
   }
-  const changedNames = new Set([...changes.update, ...changes.delete].map((slice) => slice.metadata.name));
-  const unchanged = existing.filter((slice) => !changedNames.has(slice.metadata.name));
-  const hinted = withHints({ service, type, changes, unchanged, shares: input.shares }, hints);
-  return { ...hinted, changes: reuseDeletedSlices(hinted.changes, (slice) => ownedBy(slice, service)) };
+  return { kept, hasChanged: hasChangedEndpoint || kept.length !== endpointsOf(slice).length };
 }
 
 /** Distributes the endpoints of one set of ports over its slices. Source: reconcileByPortMapping. */
 function distributeEndpoints(
   { service, type, max }: { readonly service: Service; readonly type: AddressType; readonly max: number },
   existing: readonly EndpointSlice[],
-  group: { ports: SlicePort[]; endpoints: Map<string, Endpoint> },
+  group: SlicePortGroup,
   changes: SliceChanges,
 ): void {
   // First keep the wanted endpoints in the slices that already hold them.
@@ -185,32 +237,27 @@ function distributeEndpoints(
   const updated: EndpointSlice[] = [];
   let unchanged: EndpointSlice[] = [];
   for (const slice of existing) {
-    const kept: Endpoint[] = [];
-    let hasChangedEndpoint = false;
-    for (const endpoint of endpointsOf(slice)) {
-      const key = endpointKey(endpoint);
-      const wanted = unplacedByKey.get(key);
-      if (!wanted) continue;
-      if (!sameEndpoint(wanted, endpoint)) hasChangedEndpoint = true;
-      kept.push(wanted);
-      unplacedByKey.delete(key);
-    }
+    const { kept, hasChanged } = takeEndpointsOf(slice, unplacedByKey);
     const { labels, isOutdated: hasOutdatedLabels } = sliceLabels(slice, service, CONTROLLER_NAME);
-    if (hasChangedEndpoint || kept.length !== endpointsOf(slice).length) {
-      if (kept.length === 0) changes.delete.push(slice);
-      else updated.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints: kept });
-    } else if (hasOutdatedLabels) updated.push({ ...slice, metadata: { ...slice.metadata, labels } });
+    if (hasChanged && kept.length === 0) changes.delete.push(slice);
+    else if (hasChanged) updated.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints: kept });
+    else if (hasOutdatedLabels) updated.push({ ...slice, metadata: { ...slice.metadata, labels } });
     else unchanged.push(slice);
   }
+
   const unplaced = [...unplacedByKey.values()];
+  /** Moves as many endpoints as fit from `unplaced` into a copy of the slice. */
   const fillSlice = (slice: EndpointSlice): EndpointSlice => {
     const capacity = max - endpointsOf(slice).length;
-    return capacity <= 0 || unplaced.length === 0
-      ? slice
-      : { ...slice, endpoints: [...endpointsOf(slice), ...unplaced.splice(0, capacity)] };
+    if (capacity <= 0 || unplaced.length === 0) return slice;
+    const added = unplaced.splice(0, capacity);
+    return { ...slice, endpoints: [...endpointsOf(slice), ...added] };
   };
+
   // Put the remaining endpoints into the slices that need an update anyway, starting with the fullest.
-  changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fillSlice));
+  updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length);
+  changes.update.push(...updated.map(fillSlice));
+
   // Put the rest into an unchanged slice if they all fit in it, and into new slices otherwise.
   while (unplaced.length > 0) {
     const target = unplaced.length < max ? bestFit(unchanged, unplaced.length, max) : undefined;

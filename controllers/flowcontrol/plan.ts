@@ -15,20 +15,47 @@ type FlowControlWrite =
   | { readonly action: "update"; readonly object: SpecAndStatus }
   | { readonly action: "delete"; readonly name: string };
 
+type FlowControlKindName = "FlowSchema" | "PriorityLevelConfiguration";
+type FlowControlObject = ApiObject & { spec?: object & Pick<PriorityLevelConfigurationSpec, "exempt"> };
+
+/** Accepts the same spellings as Go's strconv.ParseBool. Returns undefined for any other text. */
 const parseBool = (text: string | undefined): boolean | undefined => {
   if (["1", "t", "T", "TRUE", "true", "True"].includes(text ?? "")) return true;
   return ["0", "f", "F", "FALSE", "false", "False"].includes(text ?? "") ? false : undefined;
 };
+
+/** Returns a default object with its spec and auto-update annotation corrected, or undefined if it is up to date. */
+function correctedObject(
+  kind: FlowControlKindName,
+  current: FlowControlObject,
+  defaultSpec: object,
+  isMandatory: boolean,
+): SpecAndStatus | undefined {
+  const autoUpdateAnnotation = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
+  // Without the annotation, a suggested object is updated only if its spec was never edited (generation 1).
+  const shouldAutoUpdate = isMandatory || (autoUpdateAnnotation ?? current.metadata.generation === 1);
+
+  // Preserve the exempt level's settings, which an administrator may change.
+  const isExemptLevel = current.metadata.name === "exempt" && kind === "PriorityLevelConfiguration";
+  const wantedSpec = isExemptLevel ? { ...defaultSpec, exempt: current.spec?.exempt } : defaultSpec;
+  const isSpecStale = shouldAutoUpdate && !internalEqual(`${kind}Spec`, wantedSpec, current.spec);
+  const isAnnotationCurrent = autoUpdateAnnotation === shouldAutoUpdate;
+  if (!isSpecStale && isAnnotationCurrent) return undefined;
+
+  const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(shouldAutoUpdate) };
+  return {
+    ...current,
+    metadata: { ...current.metadata, annotations },
+    spec: isSpecStale ? wantedSpec : current.spec,
+  };
+}
 
 /**
  * Plans the writes that maintain the default objects of one kind. Mandatory objects are always restored. Suggested
  * objects are restored unless a user has opted out of automatic updates. Objects that are marked for automatic updates
  * but are no longer defaults are deleted. Source: pkg/registry/flowcontrol/ensurer.
  */
-export function planUpkeep(
-  kind: "FlowSchema" | "PriorityLevelConfiguration",
-  existing: readonly (ApiObject & { spec?: object & Pick<PriorityLevelConfigurationSpec, "exempt"> })[],
-): FlowControlWrite[] {
+export function planUpkeep(kind: FlowControlKindName, existing: readonly FlowControlObject[]): FlowControlWrite[] {
   const [mandatory, suggested] =
     kind === "FlowSchema" ? [MANDATORY_SCHEMAS, SUGGESTED_SCHEMAS] : [MANDATORY_LEVELS, SUGGESTED_LEVELS];
   const byName = new Map(existing.map((object) => [object.metadata.name ?? "", object]));
@@ -39,32 +66,13 @@ export function planUpkeep(
       writes.push({ action: "create", object: { metadata: { name, annotations: { [AUTOUPDATE]: "true" } }, spec } });
       continue;
     }
-    const autoUpdateAnnotation = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
-    // Without the annotation, a suggested object is updated only if its spec was never edited (generation 1).
-    const shouldAutoUpdate =
-      Object.hasOwn(mandatory, name) || (autoUpdateAnnotation ?? current.metadata.generation === 1);
-    // Preserve the exempt level's settings, which an administrator may change.
-    const wantedSpec =
-      name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
-    const isSpecStale = shouldAutoUpdate && !internalEqual(`${kind}Spec`, wantedSpec, current.spec);
-    const isAnnotationCurrent = autoUpdateAnnotation === shouldAutoUpdate;
-    if (!isSpecStale && isAnnotationCurrent) continue;
-    const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(shouldAutoUpdate) };
-    writes.push({
-      action: "update",
-      object: {
-        ...current,
-        metadata: { ...current.metadata, annotations },
-        spec: isSpecStale ? wantedSpec : current.spec,
-      },
-    });
+    const corrected = correctedObject(kind, current, spec, Object.hasOwn(mandatory, name));
+    if (corrected) writes.push({ action: "update", object: corrected });
   }
-  for (const [name, object] of byName)
-    if (
-      !Object.hasOwn(mandatory, name) &&
-      !Object.hasOwn(suggested, name) &&
-      parseBool(object.metadata.annotations?.[AUTOUPDATE])
-    )
-      writes.push({ action: "delete", name });
+
+  for (const [name, object] of byName) {
+    const isDefault = Object.hasOwn(mandatory, name) || Object.hasOwn(suggested, name);
+    if (!isDefault && parseBool(object.metadata.annotations?.[AUTOUPDATE])) writes.push({ action: "delete", name });
+  }
   return writes;
 }

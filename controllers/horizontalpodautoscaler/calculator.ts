@@ -46,7 +46,8 @@ export interface ReplicaProposal {
 }
 
 interface GroupedPods {
-  readonly ready: number;
+  readonly readyCount: number;
+  /** The names of the pods that are pending, or whose CPU usage does not count yet. */
   readonly unready: readonly string[];
   /** The names of the pods without metrics. */
   readonly missing: readonly string[];
@@ -63,18 +64,18 @@ function isWarmingUp(pod: Pod, sample: AutoscalerSample, now: number): boolean {
   if (!condition || Number.isNaN(startedAt)) return true;
   const readinessChangedAt = parseTimestamp(condition.lastTransitionTime);
   const isUnready = condition.status === "False";
-  // During initialization, the pod must have been ready for the sample's whole window. Later, an unready pod is ignored
-  // only if its readiness last changed within the initial delay.
-  return startedAt + INITIALIZATION_MS > now
-    ? isUnready || sample.at < readinessChangedAt + sample.window
-    : isUnready && startedAt + READINESS_DELAY_MS > readinessChangedAt;
+  // During initialization, the pod must have been ready for the sample's whole window.
+  const isInitializing = startedAt + INITIALIZATION_MS > now;
+  if (isInitializing) return isUnready || sample.at < readinessChangedAt + sample.window;
+  // Later, an unready pod is ignored only if its readiness last changed within the initial delay.
+  return isUnready && startedAt + READINESS_DELAY_MS > readinessChangedAt;
 }
 
 function groupPods({ pods, samples, resource, now }: CalculatorInput): GroupedPods {
   const counted = new Map(samples);
   const unready: string[] = [];
   const missing: string[] = [];
-  let ready = 0;
+  let readyCount = 0;
   for (const pod of pods) {
     const { name = "", deletionTimestamp } = pod.metadata;
     const sample = samples.get(name);
@@ -82,10 +83,10 @@ function groupPods({ pods, samples, resource, now }: CalculatorInput): GroupedPo
     else if (pod.status?.phase === "Pending" || (sample && resource === "cpu" && isWarmingUp(pod, sample, now))) {
       unready.push(name);
       counted.delete(name);
-    } else if (sample) ready++;
+    } else if (sample) readyCount++;
     else missing.push(name);
   }
-  return { ready, unready, missing, samples: counted };
+  return { readyCount, unready, missing, samples: counted };
 }
 
 interface UsageRatio {
@@ -102,36 +103,40 @@ interface UsageTarget {
 }
 
 /**
- * Multiplies the number of measured pods by the usage ratio. To dampen the change, a scale-up assumes that unready pods
- * and pods without metrics use nothing, and a scale-down assumes `fallbackUsage` for pods without metrics.
+ * Adds samples that dampen the change. A scale-up assumes that unready pods and pods without metrics use nothing. A
+ * scale-down assumes `fallbackUsage` for pods without metrics.
  */
-function propose(
-  input: CalculatorInput,
-  { ready, unready, missing, samples }: GroupedPods,
+function withAssumedUsage(
+  { unready, missing, samples }: GroupedPods,
   target: UsageTarget,
-): ReplicaProposal {
-  const { replicas, tolerances } = input;
-  const { usageRatio, ...measuredUsage } = target.ratio(samples);
-  const unchanged: ReplicaProposal = { replicas, ...measuredUsage };
-  const countsUnreadyPods = unready.length > 0 && usageRatio > 1;
-  if (!countsUnreadyPods && missing.length === 0)
-    return isWithinTolerance(tolerances, usageRatio)
-      ? unchanged
-      : { replicas: Math.ceil(usageRatio * ready), ...measuredUsage };
+  usageRatio: number,
+): Samples {
   const adjustedSamples = new Map(samples);
   const assumeUsage = (pods: readonly string[], value: (pod: string) => number): void => {
     for (const pod of pods) adjustedSamples.set(pod, { value: value(pod), at: 0, window: 0 });
   };
   if (usageRatio !== 1) assumeUsage(missing, usageRatio < 1 ? target.fallbackUsage : () => 0);
-  if (countsUnreadyPods) assumeUsage(unready, () => 0);
+  if (usageRatio > 1) assumeUsage(unready, () => 0);
+  return adjustedSamples;
+}
+
+/** Multiplies the number of measured pods by the usage ratio. If some pods are not measured, the change is dampened. */
+function propose(input: CalculatorInput, groups: GroupedPods, target: UsageTarget): ReplicaProposal {
+  const { replicas, tolerances } = input;
+  const { usageRatio, ...measuredUsage } = target.ratio(groups.samples);
+  const unchanged: ReplicaProposal = { replicas, ...measuredUsage };
+  const countsUnreadyPods = groups.unready.length > 0 && usageRatio > 1;
+  if (!countsUnreadyPods && groups.missing.length === 0) {
+    if (isWithinTolerance(tolerances, usageRatio)) return unchanged;
+    return { replicas: Math.ceil(usageRatio * groups.readyCount), ...measuredUsage };
+  }
+
+  const adjustedSamples = withAssumedUsage(groups, target, usageRatio);
   const adjustedRatio = target.ratio(adjustedSamples).usageRatio;
   // The usage assumed for missing and unready pods must not reverse the scaling direction.
-  if (
-    isWithinTolerance(tolerances, adjustedRatio) ||
-    (usageRatio < 1 && adjustedRatio > 1) ||
-    (usageRatio > 1 && adjustedRatio < 1)
-  )
-    return unchanged;
+  const reversesDirection = (usageRatio < 1 && adjustedRatio > 1) || (usageRatio > 1 && adjustedRatio < 1);
+  if (isWithinTolerance(tolerances, adjustedRatio) || reversesDirection) return unchanged;
+
   const proposedReplicas = Math.ceil(adjustedRatio * adjustedSamples.size);
   const contradictsRatio =
     (adjustedRatio < 1 && proposedReplicas > replicas) || (adjustedRatio > 1 && proposedReplicas < replicas);
@@ -197,12 +202,12 @@ export function proposeForValue(
   value: number,
   targetValue: number,
 ): number {
-  if (replicas === 0) return Math.ceil(value / targetValue);
-  if (isWithinTolerance(tolerances, value / targetValue)) return replicas;
+  const usageRatio = value / targetValue;
+  if (replicas === 0) return Math.ceil(usageRatio);
+  if (isWithinTolerance(tolerances, usageRatio)) return replicas;
   if (pods.length === 0) throw new Error(`unable to calculate ready pods: ${NO_PODS}`);
-  return Math.ceil(
-    (value / targetValue) * pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod)).length,
-  );
+  const readyPods = pods.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));
+  return Math.ceil(usageRatio * readyPods.length);
 }
 
 /**

@@ -48,10 +48,28 @@ export function createNamespaceController(resources: ServedResources, options: N
   return { name: "namespace-controller", start: (ctx) => start(ctx, resources, options) };
 }
 
+function setTerminatingPhase(client: Client, name: string): Promise<unknown> {
+  const withPhase = (namespace: Namespace): Namespace | undefined =>
+    namespace.metadata.deletionTimestamp
+      ? { ...namespace, status: { ...namespace.status, phase: "Terminating" } }
+      : undefined;
+  return client.resource(NAMESPACES).modify("", name, withPhase, { subresource: "status" });
+}
+
+/** Adds what remains in aggregated API servers to what remains in this one. */
+const mergeContent = (
+  local: RemainingContent,
+  aggregated: Pick<RemainingContent, "remaining" | "errors">,
+): RemainingContent => ({
+  ...local,
+  remaining: new Map([...local.remaining, ...aggregated.remaining]),
+  errors: [...local.errors, ...aggregated.errors],
+});
+
 function start(
   ctx: ControllerContext,
   resources: ServedResources,
-  { delayMs = 500, others }: NamespaceOptions,
+  { delayMs = 500, others: deleteAggregatedObjects }: NamespaceOptions,
 ): RunningController {
   const client: Client = ctx.client.as(USER, "kube-controller-manager");
   const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
@@ -76,14 +94,45 @@ function start(
       };
       // Existing objects matter only if a namespace is already terminating. If none is, pass an empty filter to
       // `handle`, so that it reports only later changes.
-      watched.set(groupResourceKey(resource), {
-        resource,
-        stop: informer.handle(
-          { add: enqueueNamespaceOf, delete: enqueueNamespaceOf },
-          terminating.size > 0 ? undefined : [],
-        ),
-      });
+      const existingObjectsFilter = terminating.size > 0 ? undefined : [];
+      const stop = informer.handle({ add: enqueueNamespaceOf, delete: enqueueNamespaceOf }, existingObjectsFilter);
+      watched.set(groupResourceKey(resource), { resource, stop });
     }
+  };
+
+  /** Deletes the namespace's objects, and removes its finalizer if none remain. */
+  const emptyAndFinalize = async (namespace: Namespace): Promise<ReconcileResult> => {
+    const { name = "" } = namespace.metadata;
+    const namespaced = resources.list().filter((resource) => resource.namespaced);
+    const podResource = namespaced.find(isPods);
+    if (podResource) {
+      const informer = ctx.informers.informer(PODS);
+      const estimateSeconds = estimateTerminationSeconds(
+        informer.list(name),
+        parseTime(namespace.metadata.deletionTimestamp) ?? 0,
+        ctx.clock.now(),
+      );
+      const content = await deleter.deleteContents([podResource], name);
+      // Delete pods first (OrderedNamespaceDeletion). While any remain, other objects are neither deleted nor counted
+      // in the conditions.
+      if (content.remaining.size > 0) {
+        await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
+        return { requeueAfterMs: recheckDelayMs(estimateSeconds || FINALIZER_ESTIMATE_SECONDS) };
+      }
+    }
+
+    const local = await deleter.deleteContents(
+      namespaced.filter((resource) => !isPods(resource)),
+      name,
+    );
+    const aggregated = await deleteAggregatedObjects?.(name);
+    const content = aggregated ? mergeContent(local, aggregated) : local;
+    await deleter.report(namespace, content);
+    if (content.errors.length > 0) throw new Error(content.errors.join(", "));
+    if (content.remaining.size > 0) return { requeueAfterMs: recheckDelayMs(FINALIZER_ESTIMATE_SECONDS) };
+
+    await deleter.finalize(namespace);
+    return undefined;
   };
 
   const reconcile = async (name: string): Promise<ReconcileResult> => {
@@ -91,55 +140,8 @@ function start(
     if (!namespace?.metadata.deletionTimestamp) return undefined;
     terminating.add(name);
     try {
-      if (namespace.status?.phase !== "Terminating") {
-        await client
-          .resource(NAMESPACES)
-          .modify(
-            "",
-            name,
-            (namespace) =>
-              namespace.metadata.deletionTimestamp
-                ? { ...namespace, status: { ...namespace.status, phase: "Terminating" } }
-                : undefined,
-            {
-              subresource: "status",
-            },
-          );
-      }
-      if (!(namespace.spec?.finalizers ?? []).length) return undefined;
-      const namespaced = resources.list().filter((resource) => resource.namespaced);
-      const podResource = namespaced.find(isPods);
-      if (podResource) {
-        const informer = ctx.informers.informer(PODS);
-        const estimateSeconds = estimateTerminationSeconds(
-          informer.list(name),
-          parseTime(namespace.metadata.deletionTimestamp) ?? 0,
-          ctx.clock.now(),
-        );
-        const content = await deleter.deleteContents([podResource], name);
-        // Delete pods first (OrderedNamespaceDeletion). While any remain, other objects are neither deleted nor counted
-        // in the conditions.
-        if (content.remaining.size > 0) {
-          await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
-          return { requeueAfterMs: recheckDelayMs(estimateSeconds || FINALIZER_ESTIMATE_SECONDS) };
-        }
-      }
-      const local = await deleter.deleteContents(
-        namespaced.filter((resource) => !isPods(resource)),
-        name,
-      );
-      const aggregated = await others?.(name);
-      const content = aggregated
-        ? {
-            ...local,
-            remaining: new Map([...local.remaining, ...aggregated.remaining]),
-            errors: [...local.errors, ...aggregated.errors],
-          }
-        : local;
-      await deleter.report(namespace, content);
-      if (content.errors.length > 0) throw new Error(content.errors.join(", "));
-      if (content.remaining.size > 0) return { requeueAfterMs: recheckDelayMs(FINALIZER_ESTIMATE_SECONDS) };
-      await deleter.finalize(namespace);
+      if (namespace.status?.phase !== "Terminating") await setTerminatingPhase(client, name);
+      if (namespace.spec?.finalizers?.length) return await emptyAndFinalize(namespace);
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
@@ -150,6 +152,7 @@ function start(
     if (!namespace.metadata.deletionTimestamp) return;
     queue.addAfter(namespace.metadata.name ?? "", delayMs);
   };
+
   syncWatches();
   const cleanups = [
     resources.onChange?.(syncWatches) ?? (() => {}),

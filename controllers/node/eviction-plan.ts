@@ -12,12 +12,14 @@ export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | 
     if (taint.effect !== "NoExecute") continue;
     const toleration = (pod.spec?.tolerations ?? []).find((toleration) => tolerates(toleration, taint));
     if (!toleration) return 0;
-    if (toleration.tolerationSeconds === undefined || toleration.tolerationSeconds === null) continue;
-    if (toleration.tolerationSeconds <= 0) return 0;
-    if (minSeconds === undefined || toleration.tolerationSeconds < minSeconds)
-      minSeconds = toleration.tolerationSeconds;
+    const seconds = toleration.tolerationSeconds;
+    // A toleration without a time limit lasts forever.
+    if (seconds == null) continue;
+    if (seconds <= 0) return 0;
+    if (minSeconds === undefined || seconds < minSeconds) minSeconds = seconds;
   }
   if (minSeconds === undefined) return undefined;
+
   const tolerationMs = milliseconds(minSeconds);
   // A very large `tolerationSeconds` overflows int64 and gives a negative duration. The taint is then tolerated
   // forever.

@@ -13,6 +13,8 @@ const RATE = 0.1;
 const SECONDARY_RATE = 0.01;
 /** A partially disrupted zone with at most this many nodes evicts nothing (--large-cluster-size-threshold). */
 const LARGE_ZONE = 50;
+/** Nodes with this label do not count toward the state of their zone. */
+const EXCLUDE_DISRUPTION = "node.kubernetes.io/exclude-disruption";
 /** The fraction of unready nodes at which a zone is unhealthy (--unhealthy-zone-threshold). */
 const UNHEALTHY_FRACTION = 0.55;
 
@@ -40,6 +42,7 @@ export function zoneState(ready: number, unready: number): ZoneState {
 
 /** A token bucket with room for one token. */
 interface Bucket {
+  /** Tokens added per second. */
   readonly rate: number;
   tokens: number;
   refilledAt: number;
@@ -60,10 +63,23 @@ function takeToken(bucket: Bucket, now: number): number {
   if (bucket.rate === 0) return Number.POSITIVE_INFINITY;
   bucket.tokens = Math.min(1, bucket.tokens + ((now - bucket.refilledAt) / 1000) * bucket.rate);
   bucket.refilledAt = now;
-  // allow for floating-point error
+  // Allow for floating-point error.
   if (bucket.tokens < 1 - 1e-9) return Math.ceil(((1 - bucket.tokens) / bucket.rate) * 1000);
   bucket.tokens = 0;
   return 0;
+}
+
+function countNodesByZone(nodes: readonly Node[]): Map<string, { ready: number; unready: number }> {
+  const counts = new Map<string, { ready: number; unready: number }>();
+  for (const node of nodes) {
+    if (node.metadata.labels?.[EXCLUDE_DISRUPTION] !== undefined) continue;
+    const key = zoneOf(node);
+    const count = counts.get(key) ?? { ready: 0, unready: 0 };
+    counts.set(key, count);
+    if (isNodeReady(node)) count.ready++;
+    else count.unready++;
+  }
+  return counts;
 }
 
 /** The zones of a cluster and their states. */
@@ -75,21 +91,8 @@ export class Zones {
    * and the result is `stop`. The result is `resume` when a node is ready again.
    */
   update(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
-    const counts = new Map<string, { ready: number; unready: number }>();
-    const zonesWithNodes = new Set<string>();
-    for (const node of nodes) {
-      const key = zoneOf(node);
-      zonesWithNodes.add(key);
-      if (!this.zones.has(key))
-        this.zones.set(key, { state: "initial", bucket: { rate: RATE, tokens: 1, refilledAt: now } });
-      if (node.metadata.labels?.["node.kubernetes.io/exclude-disruption"] !== undefined) continue;
-      const count = counts.get(key) ?? { ready: 0, unready: 0 };
-      counts.set(key, count);
-      if (isNodeReady(node)) count.ready++;
-      else count.unready++;
-    }
-    for (const key of this.zones.keys()) if (!zonesWithNodes.has(key)) this.zones.delete(key);
-    const zoneUpdates = [...counts].map(([key, { ready, unready }]) => ({
+    this.syncZones(nodes, now);
+    const zoneUpdates = [...countNodesByZone(nodes)].map(([key, { ready, unready }]) => ({
       zone: this.zones.get(key) as NodeZone,
       size: ready + unready,
       state: zoneState(ready, unready),
@@ -97,9 +100,10 @@ export class Zones {
     const isFullyDisrupted = zoneUpdates.every(({ state }) => state === "whole");
     const wasFullyDisrupted = zoneUpdates.every(({ zone }) => zone.state === "whole");
     if (isFullyDisrupted && wasFullyDisrupted) return undefined;
+
     for (const { zone, size, state } of zoneUpdates) {
-      if (isFullyDisrupted || wasFullyDisrupted || zone.state !== state)
-        this.setEvictionRate(zone, isFullyDisrupted ? 0 : rateOf(state, size), now);
+      if (isFullyDisrupted) this.setEvictionRate(zone, 0, now);
+      else if (wasFullyDisrupted || zone.state !== state) this.setEvictionRate(zone, rateOf(state, size), now);
       zone.state = state;
     }
     if (isFullyDisrupted) return "stop";
@@ -115,11 +119,24 @@ export class Zones {
     return zone ? takeToken(zone.bucket, now) : Number.POSITIVE_INFINITY;
   }
 
+  /** Adds the zones that are new, and removes those that no longer have nodes. */
+  private syncZones(nodes: readonly Node[], now: number): void {
+    const zonesWithNodes = new Set(nodes.map(zoneOf));
+    for (const key of zonesWithNodes) {
+      if (this.zones.has(key)) continue;
+      this.zones.set(key, { state: "initial", bucket: { rate: RATE, tokens: 1, refilledAt: now } });
+    }
+    for (const key of this.zones.keys()) {
+      if (!zonesWithNodes.has(key)) this.zones.delete(key);
+    }
+  }
+
   /**
    * Changes a zone's eviction rate. The new token bucket starts empty if the old bucket was empty. Source: SwapLimiter.
    */
   private setEvictionRate(zone: NodeZone, rate: number, now: number): void {
     if (zone.bucket.rate === rate) return;
-    zone.bucket = { rate, tokens: takeToken(zone.bucket, now) === 0 ? 1 : 0, refilledAt: now };
+    const hadToken = takeToken(zone.bucket, now) === 0;
+    zone.bucket = { rate, tokens: hadToken ? 1 : 0, refilledAt: now };
   }
 }

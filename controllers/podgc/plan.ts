@@ -53,33 +53,52 @@ export interface PodGCInput {
   readonly now: number;
 }
 
-/** Selects the pods to delete now. */
-export function planCollection({ pods, nodeOf, quarantine, threshold, now }: PodGCInput): PodToCollect[] {
-  const collected = new Map<Pod, PodToCollect>();
-  const collect = (pod: Pod, orphan = false): void => {
-    if (!collected.has(pod)) collected.set(pod, { pod, orphan });
-  };
-  if (threshold > 0) {
-    const terminated = pods.filter(isTerminated);
-    if (terminated.length > threshold)
-      for (const pod of terminated.sort(byDeletionOrder).slice(0, terminated.length - threshold)) collect(pod);
-  }
+/** Selects the terminated pods to delete so that at most `threshold` remain. */
+function excessTerminatedPods({ pods, threshold }: PodGCInput): Pod[] {
+  const terminated = pods.filter(isTerminated);
+  const excessCount = terminated.length - threshold;
+  return excessCount > 0 ? terminated.sort(byDeletionOrder).slice(0, excessCount) : [];
+}
+
+/**
+ * Quarantines the pods' missing nodes, and ends a quarantine when the node returns or the deadline passes. Returns the
+ * nodes that are still missing at their deadline.
+ */
+function updateQuarantine({ pods, nodeOf, quarantine, now }: PodGCInput): Set<string> {
   for (const pod of pods) {
     const node = pod.spec.nodeName;
     if (node && !quarantine.has(node) && !nodeOf(node)) quarantine.set(node, now + QUARANTINE_MS);
-    if (isTerminating(pod) && (!node || isOutOfService(nodeOf(node)))) collect(pod);
   }
-  // A quarantine ends when the node returns or the deadline passes. If the node is still missing then, its pods are
-  // orphans.
+
   const goneNodes = new Set<string>();
   for (const [node, deadline] of quarantine) {
     if (deadline > now && !nodeOf(node)) continue;
     quarantine.delete(node);
     if (!nodeOf(node)) goneNodes.add(node);
   }
+  return goneNodes;
+}
+
+/** Selects the pods to delete now, and updates `input.quarantine`. */
+export function planCollection(input: PodGCInput): PodToCollect[] {
+  const { pods, nodeOf, threshold } = input;
+  const collected = new Map<Pod, PodToCollect>();
+  const collect = (selected: readonly Pod[], { orphan }: { orphan: boolean }): void => {
+    for (const pod of selected) {
+      if (!collected.has(pod)) collected.set(pod, { pod, orphan });
+    }
+  };
+
+  if (threshold > 0) collect(excessTerminatedPods(input), { orphan: false });
+
+  const hasNoKubelet = ({ spec: { nodeName } }: Pod): boolean => !nodeName || isOutOfService(nodeOf(nodeName));
+  const stuckTerminating = pods.filter((pod) => isTerminating(pod) && hasNoKubelet(pod));
+  collect(stuckTerminating, { orphan: false });
+
+  const goneNodes = updateQuarantine(input);
   if (goneNodes.size > 0) {
     const orphans = pods.filter((pod) => goneNodes.has(pod.spec.nodeName ?? ""));
-    for (const pod of orphans) collect(pod, true);
+    collect(orphans, { orphan: true });
   }
   return [...collected.values()];
 }

@@ -16,7 +16,24 @@ import { plan, type ReplicaSetPlan } from "./plan.js";
 import { calculateStatus, isStatusStale } from "./status.js";
 
 interface ReplicaSetDeps extends ReconcilerDeps {
+  /** Whether the controller manages ReplicaSets or ReplicationControllers. */
   readonly flavour: Flavour;
+}
+
+/**
+ * No watch event marks the end of minReadySeconds, so this schedules a check for when the next pod becomes available.
+ */
+function requeueForAvailability(
+  set: ReplicaSet,
+  status: ReturnType<typeof calculateStatus>,
+  activePods: readonly Pod[],
+  now: number,
+): ReconcileResult {
+  const minReadySeconds = set.spec.minReadySeconds ?? 0;
+  const isWaitingForAvailability =
+    minReadySeconds > 0 && (status.readyReplicas ?? 0) !== (status.availableReplicas ?? 0);
+  if (!isWaitingForAvailability) return undefined;
+  return { requeueAfterMs: nextAvailabilityCheck(activePods, minReadySeconds, now) ?? minReadySeconds * 1000 };
 }
 
 /**
@@ -52,9 +69,12 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   };
 
   /** Creates and deletes the planned pods. Returns the first error. */
-  const applyPlan = async (set: ReplicaSet, { create, delete: podsToDelete }: ReplicaSetPlan): Promise<unknown> => {
-    if (create > 0) {
-      const { errors } = await slowStartBatch(create, () =>
+  const applyPlan = async (
+    set: ReplicaSet,
+    { create: createCount, delete: podsToDelete }: ReplicaSetPlan,
+  ): Promise<unknown> => {
+    if (createCount > 0) {
+      const { errors } = await slowStartBatch(createCount, () =>
         podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)),
       );
       return errors[0];
@@ -70,6 +90,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const set = sets.get(namespace, name);
     // Recording nothing clears the `mockube why` notes of a deleted ReplicaSet.
     if (!set) return deps.notes.record(key);
+
     const selector = labelSelectorAsSelector(selectorOf(set));
     const uid = set.metadata.uid ?? "";
     const ownedPods = ownedBy(pods, uid);
@@ -85,10 +106,9 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const terminating = deps.flavour.countsTerminating
       ? ownedPods.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length
       : undefined;
-    const failure = await applyPlan(
-      set,
-      plan(set, active, () => relatedPods(set), deps.clock.now()),
-    );
+
+    const podChanges = plan(set, active, () => relatedPods(set), deps.clock.now());
+    const failure = await applyPlan(set, podChanges);
 
     const now = deps.clock.now();
     deps.notes.record(key, explainReplicaSet(gvk.kind, set, active, failure, now));
@@ -98,10 +118,6 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
         ignoreErrors(isNotFound),
       );
     if (failure !== undefined) throw failure;
-    const minReadySeconds = set.spec.minReadySeconds ?? 0;
-    // No watch event marks the end of minReadySeconds, so check again when the next pod becomes available.
-    if (minReadySeconds > 0 && (status.readyReplicas ?? 0) !== (status.availableReplicas ?? 0)) {
-      return { requeueAfterMs: nextAvailabilityCheck(active, minReadySeconds, now) ?? minReadySeconds * 1000 };
-    }
+    return requeueForAvailability(set, status, active, now);
   };
 }

@@ -81,7 +81,42 @@ interface ClaimPlan {
   readonly status?: v1.ResourceClaimStatus;
   /** Whether to remove the finalizer. */
   readonly unprotect?: true;
+  /** Whether to delete the claim. */
   readonly remove?: true;
+}
+
+/** Plans the status update and the removal of the finalizer, given the reservations that are still valid. */
+function planRelease(claim: ResourceClaim, validReservations: Consumer[]): ClaimPlan {
+  const hasFinalizer = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
+  const { allocation, reservedFor = [], ...otherStatus } = claim.status ?? {};
+  const isUnused = validReservations.length === 0;
+
+  const hasStaleReservations = validReservations.length < reservedFor.length;
+  if (hasStaleReservations) {
+    // Deallocate a claim without consumers, so that its devices can be reused.
+    const keptAllocation = isUnused && hasFinalizer ? undefined : allocation;
+    const status: v1.ResourceClaimStatus = otherStatus;
+    if (keptAllocation) status.allocation = keptAllocation;
+    if (!isUnused) status.reservedFor = validReservations;
+    return hasFinalizer && !keptAllocation ? { status, unprotect: true } : { status };
+  }
+
+  if (isUnused && hasFinalizer && claim.metadata.deletionTimestamp) {
+    // Deallocate the claim and let its deletion finish.
+    return allocation ? { status: otherStatus, unprotect: true } : { unprotect: true };
+  }
+  return {};
+}
+
+/**
+ * Whether the pod that owns the claim has finished or was replaced. Returns false if the pod no longer exists, because
+ * the garbage collector then deletes the claim.
+ */
+function isOwnerPodDone(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): boolean {
+  const owner = controllerOf(claim);
+  if (owner?.kind !== "Pod" || owner.apiVersion !== "v1") return false;
+  const pod = podOf(owner.name);
+  return pod !== undefined && (pod.metadata.uid !== owner.uid || isDone(pod));
 }
 
 /**
@@ -90,29 +125,7 @@ interface ClaimPlan {
  */
 export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): ClaimPlan {
   const validReservations = filterReservations(claim, podOf);
-  const hasFinalizer = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
-  const { allocation, reservedFor = [], ...otherStatus } = claim.status ?? {};
-  const plan: { status?: v1.ResourceClaimStatus; unprotect?: true; remove?: true } = {};
-  if (validReservations.length < reservedFor.length) {
-    // Deallocate a claim without consumers, so that its devices can be reused.
-    const keptAllocation = validReservations.length === 0 && hasFinalizer ? undefined : allocation;
-    plan.status = {
-      ...otherStatus,
-      ...(keptAllocation ? { allocation: keptAllocation } : {}),
-      ...(validReservations.length ? { reservedFor: validReservations } : {}),
-    };
-    if (hasFinalizer && !keptAllocation) plan.unprotect = true;
-  } else if (hasFinalizer && claim.metadata.deletionTimestamp && validReservations.length === 0) {
-    // The claim is unused and being deleted. Deallocate it and let the deletion finish.
-    if (allocation) plan.status = otherStatus;
-    plan.unprotect = true;
-  }
-  const owner = controllerOf(claim);
-  if (validReservations.length === 0 && owner?.kind === "Pod" && owner.apiVersion === "v1") {
-    const pod = podOf(owner.name);
-    // Delete the claim if its pod has finished or was replaced. If the pod no longer exists, the garbage collector
-    // deletes the claim instead.
-    if (pod && (pod.metadata.uid !== owner.uid || isDone(pod))) plan.remove = true;
-  }
-  return plan;
+  const plan = planRelease(claim, validReservations);
+  const isUnneeded = validReservations.length === 0 && isOwnerPodDone(claim, podOf);
+  return isUnneeded ? { ...plan, remove: true } : plan;
 }

@@ -30,6 +30,7 @@ export const orphans = <T extends ApiObject>(informer: Informer<T>, namespace: s
 
 interface ClaimObjectsOptions<T extends ApiObject> {
   readonly owner: ApiObject;
+  /** The group, version and kind of the owner. */
   readonly gvk: Gvk;
   readonly selector: Selector;
   /** The owner's objects, and the orphans in its namespace. */
@@ -38,6 +39,7 @@ interface ClaimObjectsOptions<T extends ApiObject> {
   readonly filter?: (object: T) => boolean;
   /** The kind of the candidates, such as `Pod`. Used in error messages. */
   readonly kind: string;
+  /** The client that patches the candidates. */
   readonly resource: ResourceClient<T>;
   /** A finalizer that adopted objects get and released ones lose. */
   readonly finalizer?: string;
@@ -45,28 +47,43 @@ interface ClaimObjectsOptions<T extends ApiObject> {
   fresh(): Promise<ApiObject>;
 }
 
+function matchesOwner<T extends ApiObject>({ selector, filter }: ClaimObjectsOptions<T>, object: T): boolean {
+  return selector.matches(object.metadata.labels) && (!filter || filter(object));
+}
+
+function chooseClaimAction<T extends ApiObject>(
+  request: ClaimObjectsOptions<T>,
+  object: T,
+): "keep" | "release" | "adopt" | "ignore" {
+  const { owner } = request;
+  const isOwnerDeleting = Boolean(owner.metadata.deletionTimestamp);
+  const controller = controllerOf(object);
+  if (!controller) {
+    const canAdopt = !isOwnerDeleting && matchesOwner(request, object) && !object.metadata.deletionTimestamp;
+    return canAdopt ? "adopt" : "ignore";
+  }
+  if (controller.uid !== owner.metadata.uid) return "ignore";
+  if (matchesOwner(request, object)) return "keep";
+  return isOwnerDeleting ? "ignore" : "release";
+}
+
 /**
  * Returns the objects that the owner manages. Unless the owner is being deleted, adopts matching orphans and releases
  * owned objects that no longer match. Throws if a patch fails, except with NotFound.
  */
 export async function claimObjects<T extends ApiObject>(request: ClaimObjectsOptions<T>): Promise<T[]> {
-  const { owner, selector, filter } = request;
   const claimed: T[] = [];
   const errors: unknown[] = [];
-  const matches = (object: T): boolean => selector.matches(object.metadata.labels) && (!filter || filter(object));
   let ownerCheck: Promise<void> | undefined;
   for (const object of request.candidates) {
-    const controller = controllerOf(object);
     try {
-      if (controller) {
-        if (controller.uid !== owner.metadata.uid) continue;
-        if (matches(object)) claimed.push(object);
-        else if (!owner.metadata.deletionTimestamp) await release(request, object);
-        continue;
+      const action = chooseClaimAction(request, object);
+      if (action === "keep") claimed.push(object);
+      else if (action === "release") await release(request, object);
+      else if (action === "adopt") {
+        ownerCheck ??= recheckDeletionTimestamp(request);
+        claimed.push(await adopt(request, object, ownerCheck));
       }
-      if (owner.metadata.deletionTimestamp || !matches(object) || object.metadata.deletionTimestamp) continue;
-      ownerCheck ??= recheckDeletionTimestamp(request);
-      claimed.push(await adopt(request, object, ownerCheck));
     } catch (error) {
       if (!isNotFound(error)) errors.push(error);
     }

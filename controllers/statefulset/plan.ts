@@ -46,6 +46,7 @@ interface PlanInput {
   readonly collisionCount: number;
   /** The set's own pods, in any order. */
   readonly pods: readonly Pod[];
+  /** Looks up a claim in the set's namespace. */
   claim(name: string): PersistentVolumeClaim | undefined;
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -79,7 +80,9 @@ export interface StatefulSetPlan {
   readonly phases: readonly StatefulSetPhase[];
   /** The operations that have to wait, with their reasons. */
   readonly blockers: readonly Blocker[];
-  /** The status to write afterwards. The caller decrements `currentReplicas` for each pod that it deletes for an update. */
+  /**
+   * The status to write afterwards. The caller decrements `currentReplicas` for each pod that it deletes for an update.
+   */
   readonly status: ReplicaCounts;
 }
 
@@ -127,12 +130,27 @@ const replicaAt = (input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>, or
 function listReplicas(input: PlanInput, podsByOrdinal: ReadonlyMap<number, Pod>): StatefulSetReplica[] {
   const replicas: StatefulSetReplica[] = [];
   let nextOrdinal = startOrdinal(input.set);
-  for (let createCount = 0; createCount < MAX_CREATES && inRange(input.set, nextOrdinal); nextOrdinal++) {
+  let createCount = 0;
+  while (createCount < MAX_CREATES && inRange(input.set, nextOrdinal)) {
     replicas.push(replicaAt(input, podsByOrdinal, nextOrdinal));
     if (!podsByOrdinal.has(nextOrdinal) && !hasStaleClaim(input, nextOrdinal)) createCount++;
+    nextOrdinal++;
   }
   const higher = [...podsByOrdinal].filter(([ordinal]) => ordinal >= nextOrdinal).sort(([a], [b]) => a - b);
   return replicas.concat(higher.map(([, pod]) => pod));
+}
+
+/** Separates the pods in the desired range from the condemned pods, which are sorted with the highest ordinal first. */
+function splitByOrdinalRange({ set, pods }: PlanInput): { podsByOrdinal: Map<number, Pod>; condemned: Pod[] } {
+  const podsByOrdinal = new Map<number, Pod>();
+  const condemned: Pod[] = [];
+  for (const pod of pods) {
+    const ordinal = ordinalOf(pod);
+    if (inRange(set, ordinal)) podsByOrdinal.set(ordinal, pod);
+    else if (ordinal >= 0) condemned.push(pod);
+  }
+  condemned.sort((a, b) => ordinalOf(b) - ordinalOf(a));
+  return { podsByOrdinal, condemned };
 }
 
 export function plan(input: PlanInput): StatefulSetPlan {
@@ -148,16 +166,8 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const phases: StatefulSetPhase[] = [];
   if (set.metadata.deletionTimestamp) return { phases, blockers: NO_BLOCKERS, status };
 
-  const podsByOrdinal = new Map<number, Pod>();
-  const condemned: Pod[] = [];
-  for (const pod of pods) {
-    const ordinal = ordinalOf(pod);
-    if (inRange(set, ordinal)) podsByOrdinal.set(ordinal, pod);
-    else if (ordinal >= 0) condemned.push(pod);
-  }
+  const { podsByOrdinal, condemned } = splitByOrdinalRange(input);
   const replicas = listReplicas(input, podsByOrdinal);
-  // The highest ordinal first.
-  condemned.sort((a, b) => ordinalOf(b) - ordinalOf(a));
 
   const isAvailable = (pod: Pod): boolean => isPodAvailable(pod, minReadySeconds, now);
   const isUnavailable = (replica: StatefulSetReplica): boolean =>
@@ -170,18 +180,16 @@ export function plan(input: PlanInput): StatefulSetPlan {
     status,
   });
 
-  const replicaPlan = planReplicas(input, replicas, ordered, isAvailable);
-  phases.push({ ordered, work: replicaPlan.work });
+  const { work, waitsFor, staleClaimOrdinal } = planReplicas(input, replicas, ordered, isAvailable);
+  phases.push({ ordered, work });
   const staleClaimBlockers: readonly Blocker[] =
-    replicaPlan.staleClaimOrdinal === undefined
+    staleClaimOrdinal === undefined
       ? NO_BLOCKERS
-      : [{ blocks: "create", ordinal: replicaPlan.staleClaimOrdinal, rule: "whenScaled" }];
-  if (replicaPlan.waitsFor)
-    return finishPlan(
-      isMissing(replicaPlan.waitsFor)
-        ? staleClaimBlockers
-        : blockersForReplica(blockerInput, replicaPlan.waitsFor, condemned[0]),
-    );
+      : [{ blocks: "create", ordinal: staleClaimOrdinal, rule: "whenScaled" }];
+  if (waitsFor) {
+    if (isMissing(waitsFor)) return finishPlan(staleClaimBlockers);
+    return finishPlan(blockersForReplica(blockerInput, waitsFor, condemned[0]));
+  }
 
   // Update the owner references of a pod's claims before the pod is deleted, because they decide whether the claims are
   // deleted with it.
@@ -193,17 +201,17 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const firstUnavailable = replicas.find(isUnavailable) ?? condemned.findLast(isUnavailable);
   const condemnedPlan = planCondemned(condemned, firstUnavailable, ordered, isAvailable);
   phases.push({ ordered, work: condemnedPlan.work });
-  if (condemnedPlan.blocked)
-    return finishPlan(
-      condemnedPlan.by ? blockersForScaleDown(blockerInput, condemnedPlan.by, condemnedPlan.blockedPod) : NO_BLOCKERS,
-    );
+  if (condemnedPlan.blocked) {
+    const { by, blockedPod } = condemnedPlan;
+    return finishPlan(by ? blockersForScaleDown(blockerInput, by, blockedPod) : NO_BLOCKERS);
+  }
 
   const { deletions, blocker } = input.features.MaxUnavailableStatefulSet
     ? planUpdateWithinBudget(blockerInput, input.features)
     : planUpdateOfOnePod(input, podsByOrdinal, blockerInput);
   phases.push({ ordered: true, work: deletions.map((pod) => [{ do: "delete", pod, why: "update" }]) });
-  if (staleClaimBlockers.length === 0 && !firstUnavailable && status.updatedReplicas === pods.length)
-    return finishPlan(NO_BLOCKERS);
+  const isRolledOut = staleClaimBlockers.length === 0 && !firstUnavailable && status.updatedReplicas === pods.length;
+  if (isRolledOut) return finishPlan(NO_BLOCKERS);
   return finishPlan([...staleClaimBlockers, ...remainingBlockers(blockerInput, blocker, condemned)]);
 }
 
@@ -234,19 +242,24 @@ function planReplicas(
   for (const replica of replicas) {
     const { steps, mustWait } = planReplica(input, replica, isAvailable);
     work.push(steps);
-    if (isMissing(replica) && steps.length === 0) staleClaimOrdinal ??= replica.missing;
+    const waitsForStaleClaim = isMissing(replica) && steps.length === 0;
+    if (waitsForStaleClaim) staleClaimOrdinal ??= replica.missing;
     if (mustWait && ordered) return { work, waitsFor: replica, staleClaimOrdinal };
   }
   return { work, staleClaimOrdinal };
 }
 
-/** Plans one replica. `mustWait` is true if an OrderedReady set must not proceed past it. */
+interface StatefulSetReplicaPlan {
+  readonly steps: StatefulSetStep[];
+  /** Whether an OrderedReady set must not proceed past this replica. */
+  readonly mustWait: boolean;
+}
+
 function planReplica(
   input: PlanInput,
   replica: StatefulSetReplica,
   isAvailable: (pod: Pod) => boolean,
-): { steps: StatefulSetStep[]; mustWait: boolean } {
-  const { set } = input;
+): StatefulSetReplicaPlan {
   if (isMissing(replica)) {
     const step: StatefulSetStep = { do: "create", ordinal: replica.missing, revision: replica.revision };
     return { steps: hasStaleClaim(input, replica.missing) ? [] : [step], mustWait: true };
@@ -256,17 +269,23 @@ function planReplica(
     const skipsDeletion = isTerminating(replica) || (replaceableAt(replica) ?? 0) > input.now;
     return { steps: skipsDeletion ? [] : [{ do: "delete", pod: replica, why: "finished" }], mustWait: true };
   }
+  return planExistingPod(input, replica, isAvailable);
+}
+
+/** Plans the repairs of a pod that has not terminated. */
+function planExistingPod(input: PlanInput, pod: Pod, isAvailable: (pod: Pod) => boolean): StatefulSetReplicaPlan {
+  const { set } = input;
   const steps: StatefulSetStep[] = [];
-  const syncsClaims = replica.status?.phase === "Pending" && needsClaimSync(input, replica);
-  if (syncsClaims) steps.push({ do: "claims", pod: replica });
+  const syncsClaims = pod.status?.phase === "Pending" && needsClaimSync(input, pod);
+  if (syncsClaims) steps.push({ do: "claims", pod });
+
+  const mustWait = isTerminating(pod) || !isRunningAndReady(pod) || !isAvailable(pod);
   // A pod that is not ready yet is corrected only under the Parallel policy, not under OrderedReady.
-  const mustWait = isTerminating(replica) || !isRunningAndReady(replica) || !isAvailable(replica);
-  const parallel = set.spec.podManagementPolicy === "Parallel";
-  if (parallel || !mustWait) {
-    const matchesSet =
-      identityMatches(set, replica) && storageMatches(set, replica) && (syncsClaims || claimsUpToDate(input, replica));
-    if (!matchesSet) steps.push({ do: "correct", pod: replica });
-  }
+  if (mustWait && set.spec.podManagementPolicy !== "Parallel") return { steps, mustWait };
+
+  const matchesSet =
+    identityMatches(set, pod) && storageMatches(set, pod) && (syncsClaims || claimsUpToDate(input, pod));
+  if (!matchesSet) steps.push({ do: "correct", pod });
   return { steps, mustWait };
 }
 
@@ -305,19 +324,16 @@ function planCondemned(
   ordered: boolean,
   isAvailable: (pod: Pod) => boolean,
 ): { work: StatefulSetStep[][]; blocked: boolean; blockedPod?: Pod; by?: StatefulSetReplica } {
-  const work: StatefulSetStep[][] = [];
-  for (const [index, pod] of condemned.entries()) {
-    if (isTerminating(pod)) {
-      if (ordered) return { work, blocked: true, blockedPod: condemned[index + 1], by: pod };
-      work.push([]);
-      continue;
-    }
-    if (ordered && pod !== firstUnavailable && (!isRunningAndReady(pod) || !isAvailable(pod)))
-      return { work, blocked: true, blockedPod: pod, by: firstUnavailable };
-    work.push([{ do: "delete", pod, why: "scale-in" }]);
-    if (ordered) return { work, blocked: true };
-  }
-  return { work, blocked: false };
+  const deletionSteps = (pod: Pod): StatefulSetStep[] =>
+    isTerminating(pod) ? [] : [{ do: "delete", pod, why: "scale-in" }];
+  if (!ordered) return { work: condemned.map(deletionSteps), blocked: false };
+  if (condemned.length === 0) return { work: [], blocked: false };
+
+  const [pod, nextPod] = condemned;
+  if (isTerminating(pod)) return { work: [], blocked: true, blockedPod: nextPod, by: pod };
+  const canDelete = pod === firstUnavailable || (isRunningAndReady(pod) && isAvailable(pod));
+  if (!canDelete) return { work: [], blocked: true, blockedPod: pod, by: firstUnavailable };
+  return { work: [deletionSteps(pod)], blocked: true };
 }
 
 /**

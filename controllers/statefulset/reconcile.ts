@@ -26,6 +26,7 @@ import { plan, replaceableAt, type StatefulSetPhase, type StatefulSetStep } from
 import { type StatefulSetRevisions, syncRevisions } from "./revisions.js";
 import { completeRollingUpdate, isStatusStale, type ReplicaCounts, statusFields } from "./status.js";
 
+/** Creates the reconciler, which claims a StatefulSet's pods and revisions, runs the plan, and updates the status. */
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const { features } = deps.release;
   const sets = deps.informers.informer<StatefulSet>(STATEFUL_SETS);
@@ -82,21 +83,12 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     await modifyIfSameUid(setClient, set, withStatus, "status");
   };
 
-  const truncateHistory = async (
-    set: StatefulSet,
-    members: readonly Pod[],
-    revisions: StatefulSetRevisions,
-  ): Promise<void> => {
-    const limit = set.spec.revisionHistoryLimit ?? 10;
-    if (limit < 0 || revisions.sorted.length <= limit) return;
-    const revisionsInUse = new Set([revisions.current.name, revisions.update.name, ...members.map(revisionOf)]);
-    for (const revision of expendableRevisions(revisions.sorted, revisionsInUse, limit)) await history.delete(revision);
-  };
-
   return async (key): Promise<ReconcileResult> => {
     const { namespace, name } = splitKey(key);
     const set = sets.get(namespace, name);
+    // Recording nothing clears the `mockube why` notes of a deleted StatefulSet.
     if (!set) return deps.notes.record(key);
+
     const selector = labelSelectorAsSelector(set.spec.selector);
     await adoptRevisions(set, selector);
     const members = await claimPods(set, selector);
@@ -111,45 +103,81 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       ...revisions,
     });
 
-    const errors: unknown[] = [];
-    const failures: StepFailure[] = [];
-    let { currentReplicas } = status;
-    const runStep = async (step: StatefulSetStep): Promise<void> => {
-      const isDeletionForUpdate = step.do === "delete" && step.why === "update";
-      try {
-        await effects.run(set, step);
-        if (isDeletionForUpdate) currentReplicas--;
-      } catch (error) {
-        // A pod that was already gone counts as deleted, but the error is still reported and retried.
-        if (isDeletionForUpdate && isNotFound(error)) currentReplicas--;
-        failures.push({ step, error });
-        throw error;
-      }
-    };
-    try {
-      for (const phase of phases) await runPhase(phase, runStep);
-    } catch (error) {
-      errors.push(error);
-    }
+    const { errors, failures, deletedForUpdate } = await runPhases(effects, set, phases);
     deps.notes.record(key, explainStatefulSet(set, blockers, failures, status));
+
+    const currentReplicas = status.currentReplicas - deletedForUpdate;
     const counts = completeRollingUpdate(set, { ...status, currentReplicas }, features);
-    // Writes the status even after an error, as the counts are still right.
-    for (const finalStep of [() => writeStatus(set, counts), () => truncateHistory(set, members, revisions)]) {
-      try {
-        await finalStep();
-      } catch (error) {
-        if (!isNotFound(error)) errors.push(error);
-      }
-    }
+    const collectError = (error: unknown): void => {
+      if (!isNotFound(error)) errors.push(error);
+    };
+    // Write the status even after an error, because the counts are still right.
+    await writeStatus(set, counts).catch(collectError);
+    await truncateHistory(history, set, members, revisions).catch(collectError);
     const failure = aggregate(errors);
     if (failure) throw failure;
 
-    const minReadySeconds = set.spec.minReadySeconds ?? 0;
-    const delays = members.map((pod) => (replaceableAt(pod) ?? 0) - now).filter((ms) => ms > 0);
-    if (minReadySeconds > 0 && counts.readyReplicas !== counts.availableReplicas)
-      delays.push(nextAvailabilityCheck(members, minReadySeconds, now) ?? minReadySeconds * 1000);
-    if (delays.length > 0) return { requeueAfterMs: Math.min(...delays) };
+    return nextTimedSync(set, members, counts, now);
   };
+}
+
+async function truncateHistory(
+  history: RevisionHistory,
+  set: StatefulSet,
+  members: readonly Pod[],
+  revisions: StatefulSetRevisions,
+): Promise<void> {
+  const limit = set.spec.revisionHistoryLimit ?? 10;
+  if (limit < 0 || revisions.sorted.length <= limit) return;
+  const revisionsInUse = new Set([revisions.current.name, revisions.update.name, ...members.map(revisionOf)]);
+  for (const revision of expendableRevisions(revisions.sorted, revisionsInUse, limit)) await history.delete(revision);
+}
+
+/** Requeues the set for when a rejected pod may be replaced, or a ready pod becomes available. */
+function nextTimedSync(set: StatefulSet, members: readonly Pod[], counts: ReplicaCounts, now: number): ReconcileResult {
+  const minReadySeconds = set.spec.minReadySeconds ?? 0;
+  const delays = members.map((pod) => (replaceableAt(pod) ?? 0) - now).filter((ms) => ms > 0);
+  if (minReadySeconds > 0 && counts.readyReplicas !== counts.availableReplicas)
+    delays.push(nextAvailabilityCheck(members, minReadySeconds, now) ?? minReadySeconds * 1000);
+  return delays.length > 0 ? { requeueAfterMs: Math.min(...delays) } : undefined;
+}
+
+interface StatefulSetPhasesOutcome {
+  /** Holds the error of the phase that failed, if any. */
+  readonly errors: unknown[];
+  readonly failures: StepFailure[];
+  /** The number of pods that were deleted for a rolling update. */
+  readonly deletedForUpdate: number;
+}
+
+/** Runs the phases in order, and stops at the first one that fails. */
+async function runPhases(
+  effects: Effects,
+  set: StatefulSet,
+  phases: readonly StatefulSetPhase[],
+): Promise<StatefulSetPhasesOutcome> {
+  const errors: unknown[] = [];
+  const failures: StepFailure[] = [];
+  let deletedForUpdate = 0;
+  const runStep = async (step: StatefulSetStep): Promise<void> => {
+    const isDeletionForUpdate = step.do === "delete" && step.why === "update";
+    try {
+      await effects.run(set, step);
+      if (isDeletionForUpdate) deletedForUpdate++;
+    } catch (error) {
+      // A pod that was already gone counts as deleted, but the error is still reported and retried.
+      if (isDeletionForUpdate && isNotFound(error)) deletedForUpdate++;
+      failures.push({ step, error });
+      throw error;
+    }
+  };
+
+  try {
+    for (const phase of phases) await runPhase(phase, runStep);
+  } catch (error) {
+    errors.push(error);
+  }
+  return { errors, failures, deletedForUpdate };
 }
 
 async function runPhase(phase: StatefulSetPhase, run: (step: StatefulSetStep) => Promise<void>): Promise<void> {

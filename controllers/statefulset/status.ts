@@ -32,31 +32,17 @@ export function countPods(
   now: number,
 ): ReplicaCounts {
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
-  let replicas = 0;
-  let readyReplicas = 0;
-  let availableReplicas = 0;
-  let currentReplicas = 0;
-  let updatedReplicas = 0;
-  for (const pod of pods) {
-    const phase = pod.status?.phase;
-    if (!phase) continue;
-    replicas++;
-    if (phase === "Running" && isPodReady(pod)) {
-      readyReplicas++;
-      if (isPodAvailable(pod, minReadySeconds, now)) availableReplicas++;
-    }
-    if (isTerminating(pod)) continue;
-    const revision = revisionOf(pod);
-    if (revision === revisions.current) currentReplicas++;
-    if (revision === revisions.update) updatedReplicas++;
-  }
+  const replicas = pods.filter((pod) => pod.status?.phase);
+  const readyPods = replicas.filter((pod) => pod.status?.phase === "Running" && isPodReady(pod));
+  const countAtRevision = (revision: string): number =>
+    replicas.filter((pod) => !isTerminating(pod) && revisionOf(pod) === revision).length;
   return {
     observedGeneration: set.metadata.generation ?? 0,
-    replicas,
-    readyReplicas,
-    availableReplicas,
-    currentReplicas,
-    updatedReplicas,
+    replicas: replicas.length,
+    readyReplicas: readyPods.length,
+    availableReplicas: readyPods.filter((pod) => isPodAvailable(pod, minReadySeconds, now)).length,
+    currentReplicas: countAtRevision(revisions.current),
+    updatedReplicas: countAtRevision(revisions.update),
     currentRevision: revisions.current,
     updateRevision: revisions.update,
     collisionCount: revisions.collisionCount,

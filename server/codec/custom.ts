@@ -29,6 +29,7 @@ function decodeInPlace({ structural }: CustomSchema, object: ApiObject): Decoded
     object.metadata = decoded.metadata;
     strictErrors.push(...decoded.strictErrors);
   }
+
   if (!structural) return { object, strictErrors };
   for (const path of prune(object, structural)) strictErrors.push(`unknown field "${path}"`);
   const embedded = coerceEmbedded(object, structural, decodeMetadata);
@@ -45,7 +46,8 @@ export function decodeCustomText(
   body: { readonly text: string; readonly value: ExactJson; readonly keys: number },
 ): Decoded {
   const isPlainValue = body.keys >= 0;
-  const duplicates = isPlainValue && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
+  const hasNoDuplicates = isPlainValue && body.keys === countKeysDeep(body.value);
+  const duplicates = hasNoDuplicates ? [] : duplicateFields(body.text);
   const { object, strictErrors } = isPlainValue
     ? decodeInPlace(schema, body.value as unknown as ApiObject)
     : decodeCustom(schema, body.value);
@@ -66,15 +68,16 @@ function decodeMetadata(
   path = "metadata",
 ): { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] } {
   const value = input as ExactJson;
-  const { storing } = fastDecodeState;
+  const wasStoring = fastDecodeState.storing;
   fastDecodeState.storing = true;
   try {
     const metadata = decodeFast(objectMeta, value, false);
     if (metadata && fastDecodeState.unknown === 0) return { metadata, strictErrors: [] };
+    // The fast mode met an error or an unknown field, so decode again to collect the messages.
     const { object, strictErrors } = decodeWithErrors(objectMeta, value, path);
     return { metadata: object as ObjectMeta, strictErrors };
   } finally {
-    fastDecodeState.storing = storing;
+    fastDecodeState.storing = wasStoring;
   }
 }
 
@@ -85,31 +88,38 @@ function decodeMetadata(
 export function withSortedKeys<T>(value: T): T {
   if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)
     return value;
-  if (Array.isArray(value)) {
-    let items: unknown[] | undefined;
-    for (let i = 0; i < value.length; i++) {
-      const item = withSortedKeys(value[i]);
-      if (item === value[i]) continue;
-      items ??= [...value];
-      items[i] = item;
-    }
-    return (items as T | undefined) ?? value;
-  }
-  if (hasKeysInOrder(value)) {
-    let result: T | undefined;
-    for (const key in value) {
-      if (typeof value[key] !== "object") continue;
-      const item = withSortedKeys(value[key]);
-      if (item === value[key]) continue;
-      result ??= { ...value };
-      setOwnProperty(result as Record<string, unknown>, key, item);
-    }
-    return result ?? value;
-  }
+  if (Array.isArray(value)) return withSortedKeysInItems(value) as T;
+  if (hasKeysInOrder(value)) return withSortedKeysInValues(value);
+
   const result: Record<string, unknown> = {};
   for (const key of Object.keys(value).sort())
     setOwnProperty(result, key, withSortedKeys((value as Record<string, unknown>)[key]));
   return result as T;
+}
+
+/** Copies the list only if one of its items changes. */
+function withSortedKeysInItems(list: unknown[]): unknown[] {
+  let copy: unknown[] | undefined;
+  for (let i = 0; i < list.length; i++) {
+    const item = withSortedKeys(list[i]);
+    if (item === list[i]) continue;
+    copy ??= [...list];
+    copy[i] = item;
+  }
+  return copy ?? list;
+}
+
+/** Copies the object only if one of its values changes. */
+function withSortedKeysInValues<T extends object>(object: T): T {
+  let copy: T | undefined;
+  for (const key in object) {
+    if (typeof object[key] !== "object") continue;
+    const item = withSortedKeys(object[key]);
+    if (item === object[key]) continue;
+    copy ??= { ...object };
+    setOwnProperty(copy as Record<string, unknown>, key, item);
+  }
+  return copy ?? object;
 }
 
 function hasKeysInOrder(value: object): boolean {

@@ -34,6 +34,19 @@ const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE
 
 const toDataView = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
 
+/** Whether a byte stands for itself in a JSON string: ASCII other than a control character, a quote or a backslash. */
+const isPlainAscii = (byte: number): boolean => byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH;
+
+const endsValue = (byte: number): boolean => byte === COMMA || byte === CLOSE_LIST || byte === CLOSE_OBJECT;
+
+function equalsAscii(text: string, bytes: Buffer, start: number, end: number): boolean {
+  if (text.length !== end - start) return false;
+  for (let i = 0; i < text.length; i++) {
+    if (text.charCodeAt(i) !== bytes[start + i]) return false;
+  }
+  return true;
+}
+
 export class IncrementalJsonParser {
   #previous: Buffer = Buffer.alloc(0);
   #root = new ParsedValueNode();
@@ -61,7 +74,7 @@ export class IncrementalJsonParser {
       return this.#root.value;
     } catch {
       this.#root = new ParsedValueNode();
-      // fall back for whitespace, very deep nesting or invalid JSON
+      // Fall back to JSON.parse for whitespace, very deep nesting or invalid JSON.
       return JSON.parse(bytes.toString());
     }
   }
@@ -83,6 +96,7 @@ export class IncrementalJsonParser {
     node.length = this.#offset - start;
   }
 
+  /** `start` is the offset of the list's first item in the previous text. */
   #parseList(list: ParsedValueNode, start: number): unknown[] {
     let count = 0;
     this.#offset++;
@@ -95,6 +109,7 @@ export class IncrementalJsonParser {
     return list.values.slice();
   }
 
+  /** `start` is the offset of the object's first key in the previous text. */
   #parseObject(object: ParsedValueNode, start: number): object {
     const { keys, keyLengths, children, values } = object;
     const previousCount = children.length;
@@ -110,6 +125,7 @@ export class IncrementalJsonParser {
     }
     this.#offset++;
     if (count < previousCount) truncateMembers(object, count);
+
     const result: Record<string, unknown> = {};
     for (let i = 0; i < count; i++) setOwnProperty(result, keys[i], values[i]);
     return result;
@@ -165,41 +181,46 @@ export class IncrementalJsonParser {
 
   #parseScalar(): unknown {
     const bytes = this.#bytes;
-    const start = this.#offset;
-    let end = start + 1;
-    if (bytes[start] === QUOTE) {
-      // Fast path: scan ASCII without escapes or control characters, and hash it for the string cache.
-      let hash = 0;
-      for (
-        let byte = bytes[end];
-        byte >= 0x20 && byte < 0x80 && byte !== QUOTE && byte !== BACKSLASH;
-        byte = bytes[++end]
-      )
-        hash = (hash * 31 + byte) & 0xffffff;
-      if (bytes[end] === QUOTE) {
-        this.#offset = end + 1;
-        return this.#internAscii(start + 1, end, hash % STRING_CACHE_SIZE);
-      }
-      // Otherwise find the closing quote, and leave the string to JSON.parse.
-      for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1)
-        if (end >= bytes.length) throw new SyntaxError("no end of the string");
+    if (bytes[this.#offset] === QUOTE) return this.#parseString();
+    let end = this.#offset + 1;
+    while (end < bytes.length && !endsValue(bytes[end])) end++;
+    return this.#parseNativelyUpTo(end);
+  }
+
+  #parseString(): unknown {
+    const bytes = this.#bytes;
+    const contentStart = this.#offset + 1;
+    let end = contentStart;
+
+    // Fast path: scan ASCII without escapes or control characters, and hash it for the string cache.
+    let hash = 0;
+    while (isPlainAscii(bytes[end])) {
+      hash = (hash * 31 + bytes[end]) & 0xffffff;
       end++;
-    } else
-      while (end < bytes.length && bytes[end] !== COMMA && bytes[end] !== CLOSE_LIST && bytes[end] !== CLOSE_OBJECT)
-        end++;
+    }
+    if (bytes[end] === QUOTE) {
+      this.#offset = end + 1;
+      return this.#internAscii(contentStart, end, hash % STRING_CACHE_SIZE);
+    }
+
+    // Otherwise find the closing quote, and leave the string to JSON.parse.
+    while (bytes[end] !== QUOTE) {
+      if (end >= bytes.length) throw new SyntaxError("no end of the string");
+      end += bytes[end] === BACKSLASH ? 2 : 1;
+    }
+    return this.#parseNativelyUpTo(end + 1);
+  }
+
+  #parseNativelyUpTo(end: number): unknown {
+    const start = this.#offset;
     this.#offset = end;
-    return JSON.parse(bytes.toString(undefined, start, end));
+    return JSON.parse(this.#bytes.toString(undefined, start, end));
   }
 
   /** Interns ASCII strings, because times, addresses and volume names repeat within a pod. */
   #internAscii(start: number, end: number, slot: number): string {
     const bytes = this.#bytes;
-    const cached = this.#stringCache[slot];
-    let commonLength = 0;
-    if (cached.length === end - start)
-      while (commonLength < cached.length && cached.charCodeAt(commonLength) === bytes[start + commonLength])
-        commonLength++;
-    if (commonLength !== cached.length || commonLength !== end - start)
+    if (!equalsAscii(this.#stringCache[slot], bytes, start, end))
       this.#stringCache[slot] = bytes.toString("latin1", start, end);
     return this.#stringCache[slot];
   }
@@ -211,5 +232,7 @@ export class IncrementalJsonParser {
 }
 
 function truncateMembers({ keys, keyLengths, children, values }: ParsedValueNode, count: number): void {
-  for (const list of [keys, keyLengths, children, values]) if (list.length > count) list.length = count;
+  for (const list of [keys, keyLengths, children, values]) {
+    if (list.length > count) list.length = count;
+  }
 }

@@ -59,6 +59,8 @@ const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
 const isDigit = (code: number): boolean => code >= ZERO && code <= NINE;
+const isWhitespace = (code: number): boolean =>
+  code === SPACE || code === LINE_FEED || code === CARRIAGE_RETURN || code === TAB;
 
 /** Returns the index of the closing quote of the string whose opening quote is at `i`. `text` must be valid JSON. */
 function endOfString(text: string, i: number): number {
@@ -71,6 +73,22 @@ function endOfString(text: string, i: number): number {
   }
 }
 
+/** Whether the string whose content begins at `start` is an object key that consists of digits. */
+const isNumericKeyAt = (text: string, start: number): boolean =>
+  isDigit(text.charCodeAt(start)) && /^\d+"\s*:/.test(text.slice(start, start + 24));
+
+/**
+ * Returns the index of the last digit of the integer at `start`. Returns -1 if the number has a fraction, an exponent
+ * or too many digits for a double.
+ */
+function endOfSafeInteger(text: string, start: number): number {
+  let i = start;
+  while (isDigit(text.charCodeAt(i + 1))) i++;
+  const next = text.charCodeAt(i + 1);
+  if (next === DOT || next === LOWER_E || next === UPPER_E || i - start >= MAX_SAFE_DIGITS) return -1;
+  return i;
+}
+
 /**
  * Counts the keys in valid JSON, or returns -1 if the text needs `parseExactly`. Callers detect duplicates by comparing
  * the count with that of the parsed value.
@@ -81,20 +99,28 @@ export function countJsonKeys(text: string): number {
   const length = text.length;
   for (let i = 0; i < length; i++) {
     const code = text.charCodeAt(i);
-    if (code === QUOTE) {
-      const start = i + 1;
-      i = endOfString(text, i);
-      // JSON.parse would lose the position of a numeric key, because JavaScript objects list such keys first.
-      if (isDigit(text.charCodeAt(start)) && /^\d+"\s*:/.test(text.slice(start, start + 24))) return -1;
-    } else if (code === COLON) keys++;
-    else if (code === OPEN_OBJECT || code === OPEN_LIST) {
-      if (++depth > MAX_PARSED_DEPTH) return -1;
-    } else if (code === CLOSE_OBJECT || code === CLOSE_LIST) depth--;
-    else if (isDigit(code)) {
-      const start = i;
-      while (isDigit(text.charCodeAt(i + 1))) i++;
-      const next = text.charCodeAt(i + 1);
-      if (next === DOT || next === LOWER_E || next === UPPER_E || i - start >= MAX_SAFE_DIGITS) return -1;
+    switch (code) {
+      case QUOTE:
+        // JSON.parse would lose the position of a numeric key, because JavaScript objects list such keys first.
+        if (isNumericKeyAt(text, i + 1)) return -1;
+        i = endOfString(text, i);
+        break;
+      case COLON:
+        keys++;
+        break;
+      case OPEN_OBJECT:
+      case OPEN_LIST:
+        depth++;
+        if (depth > MAX_PARSED_DEPTH) return -1;
+        break;
+      case CLOSE_OBJECT:
+      case CLOSE_LIST:
+        depth--;
+        break;
+      default:
+        if (!isDigit(code)) break;
+        i = endOfSafeInteger(text, i);
+        if (i < 0) return -1;
     }
   }
   // A `\uD…` escape may be a lone surrogate. Go replaces those with U+FFFD, but JSON.parse does not.
@@ -121,7 +147,8 @@ function quoteByte(byte: number): string {
   return `'${String.fromCharCode(byte)}'`;
 }
 
-const LITERALS: Readonly<Record<string, readonly [string, boolean | null]>> = {
+/** The literals by their first character. */
+const LITERALS: Readonly<Record<string, readonly [word: string, value: boolean | null]>> = {
   t: ["true", true],
   f: ["false", false],
   n: ["null", null],
@@ -131,12 +158,15 @@ const LITERALS: Readonly<Record<string, readonly [string, boolean | null]>> = {
 interface JsonContainer {
   /** The offset at which its text begins. */
   readonly start: number;
+  /** An object's entries so far. Undefined for a list. */
   readonly entries: [string, ExactJson][] | undefined;
+  /** A list's items so far. */
   readonly items: ExactJson[];
+  /** The key of the object's value that is being read. */
   key: string;
 }
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: they may not stand in a string
+// biome-ignore lint/suspicious/noControlCharactersInRegex: JSON forbids control characters in strings
 const ESCAPE_OR_CONTROL = /[\\\x00-\x1f]/;
 
 /** Reads tokens, with the errors of Go's scanner. */
@@ -156,14 +186,21 @@ class JsonScanner {
     return new DecodeError(`invalid character ${quoteByte(byte)} ${context}`);
   }
 
-  skipWhitespace(): void {
-    const { text } = this;
-    for (
-      let code = text.charCodeAt(this.offset);
-      code === SPACE || code === LINE_FEED || code === CARRIAGE_RETURN || code === TAB;
-      code = text.charCodeAt(this.offset)
-    )
-      this.offset++;
+  /**
+   * Skips whitespace, and returns the next character without consuming it. Returns undefined at the end of the text.
+   */
+  skipToToken(): string | undefined {
+    while (isWhitespace(this.text.charCodeAt(this.offset))) this.offset++;
+    return this.text[this.offset];
+  }
+
+  /** Reads an object's key and the colon after it. */
+  readKey(): string {
+    if (this.skipToToken() !== '"') throw this.syntaxError("looking for beginning of object key string");
+    const key = this.readString();
+    if (this.skipToToken() !== ":") throw this.syntaxError("after object key");
+    this.offset++;
+    return key;
   }
 
   readString(): string {
@@ -176,27 +213,38 @@ class JsonScanner {
       this.offset = end + 1;
       return untilNextQuote;
     }
+
     let hasEscapes = false;
-    for (; text[this.offset] !== '"'; this.offset++) {
+    while (text[this.offset] !== '"') {
       if (this.offset >= text.length) throw this.syntaxError("");
       const char = text[this.offset];
       if (char < " ") throw this.syntaxError("in string literal");
-      if (char !== "\\") continue;
-      hasEscapes = true;
       this.offset++;
-      if (this.offset >= text.length || !'bfnrt\\/"u'.includes(text[this.offset]))
-        throw this.syntaxError("in string escape code");
-      if (text[this.offset] !== "u") continue;
-      for (let i = 0; i < 4; i++) {
-        this.offset++;
-        if (this.offset >= text.length || !/[0-9a-fA-F]/.test(text[this.offset]))
-          throw this.syntaxError("in \\u hexadecimal character escape");
+      if (char === "\\") {
+        hasEscapes = true;
+        this.skipEscapeCode();
       }
     }
     this.offset++;
-    return hasEscapes
-      ? (JSON.parse(text.slice(start, this.offset)) as string).replace(/[\ud800-\udfff]/gu, "\ufffd")
-      : text.slice(start + 1, this.offset - 1);
+    if (!hasEscapes) return text.slice(start + 1, this.offset - 1);
+
+    const unescaped: string = JSON.parse(text.slice(start, this.offset));
+    // Go replaces lone surrogates with U+FFFD.
+    return unescaped.replace(/[\ud800-\udfff]/gu, "\ufffd");
+  }
+
+  /** Skips what follows the backslash of an escape sequence. */
+  private skipEscapeCode(): void {
+    const { text } = this;
+    if (this.offset >= text.length || !'bfnrt\\/"u'.includes(text[this.offset]))
+      throw this.syntaxError("in string escape code");
+    const hexDigitCount = text[this.offset] === "u" ? 4 : 0;
+    this.offset++;
+    for (let i = 0; i < hexDigitCount; i++) {
+      if (this.offset >= text.length || !/[0-9a-fA-F]/.test(text[this.offset]))
+        throw this.syntaxError("in \\u hexadecimal character escape");
+      this.offset++;
+    }
   }
 
   private skipDigits(context: string): void {
@@ -223,7 +271,7 @@ class JsonScanner {
     return /^-?\d{1,15}$/.test(literal) ? Number(literal) : new NumberText(literal);
   }
 
-  /** A string, number, boolean or null. */
+  /** Reads a string, number, boolean or null. */
   readScalar(): ExactJson {
     const char = this.text[this.offset];
     if (char === '"') return this.readString();
@@ -245,80 +293,104 @@ function objectFromEntries(entries: [string, ExactJson][]): ExactJson {
   // fromEntries defines own properties, so "__proto__" is an ordinary key.
   const object: { [key: string]: ExactJson } = Object.fromEntries(entries);
   let i = 0;
-  for (const key in object) if (entries[i++]?.[0] !== key) return new JsonEntries(entries);
+  for (const key in object) {
+    if (entries[i]?.[0] !== key) return new JsonEntries(entries);
+    i++;
+  }
   return i === entries.length ? object : new JsonEntries(entries);
+}
+
+const closingBracketOf = ({ entries }: JsonContainer): string => (entries ? "}" : "]");
+
+/** Parses one JSON text. It keeps a stack of the open objects and lists instead of recursing. */
+class ExactJsonParser {
+  private readonly stack: JsonContainer[] = [];
+  private root: ExactJson = null;
+
+  constructor(private readonly scanner: JsonScanner) {}
+
+  parse(): ExactJson {
+    do {
+      this.readToFirstLeaf();
+      this.advanceToNextValue();
+    } while (this.stack.length > 0);
+    if (this.scanner.skipToToken() !== undefined) throw this.scanner.syntaxError("after top-level value");
+    return this.root;
+  }
+
+  /** Opens containers until it has read a scalar or has opened an empty container. */
+  private readToFirstLeaf(): void {
+    const { scanner } = this;
+    let char = scanner.skipToToken();
+    while (char === "{" || char === "[") {
+      const container = this.openContainer(char);
+      if (scanner.skipToToken() === closingBracketOf(container)) return;
+      if (container.entries) container.key = scanner.readKey();
+      char = scanner.skipToToken();
+    }
+    this.addValue(scanner.readScalar());
+  }
+
+  /** Closes the containers that end here. If one stays open, reads the comma and any key before its next value. */
+  private advanceToNextValue(): void {
+    const { scanner, stack } = this;
+    while (stack.length > 0) {
+      const top = stack[stack.length - 1];
+      const char = scanner.skipToToken();
+      if (char === ",") {
+        scanner.offset++;
+        if (top.entries) top.key = scanner.readKey();
+        return;
+      }
+      if (char !== closingBracketOf(top))
+        throw scanner.syntaxError(top.entries ? "after object key:value pair" : "after array element");
+      this.closeContainer(top);
+    }
+  }
+
+  private openContainer(bracket: "{" | "["): JsonContainer {
+    const { scanner, stack } = this;
+    if (stack.length >= MAX_DEPTH) throw scanner.syntaxError("exceeded max depth");
+    const container: JsonContainer = {
+      start: scanner.offset,
+      entries: bracket === "{" ? [] : undefined,
+      items: [],
+      key: "",
+    };
+    scanner.offset++;
+    stack.push(container);
+    return container;
+  }
+
+  private closeContainer({ entries, items, start }: JsonContainer): void {
+    const { scanner, stack } = this;
+    const depth = stack.length;
+    stack.pop();
+    scanner.offset++;
+
+    if (depth <= MAX_PARSED_DEPTH) {
+      this.addValue(entries ? objectFromEntries(entries) : items);
+    } else if (depth === MAX_PARSED_DEPTH + 1) {
+      // The outermost container beyond the limit becomes raw text.
+      this.addValue(new RawText(compact(scanner.text.slice(start, scanner.offset))));
+    } else {
+      // Deeper containers are part of that raw text, so null stands in for them.
+      this.addValue(null);
+    }
+  }
+
+  /** Adds a finished value to its object or list. */
+  private addValue(value: ExactJson): void {
+    const top = this.stack.at(-1);
+    if (!top) this.root = value;
+    else if (top.entries) top.entries.push([top.key, value]);
+    else top.items.push(value);
+  }
 }
 
 /** Parses JSON text exactly, without recursion. Throws DecodeError with the message of Go's scanner. */
 export function parseExactly(text: string): ExactJson {
-  const scanner = new JsonScanner(text);
-  const stack: JsonContainer[] = [];
-  let root: ExactJson | undefined;
-
-  /** Adds a finished value to its object or list. */
-  const addValue = (value: ExactJson): void => {
-    const top = stack[stack.length - 1];
-    if (!top) root = value;
-    else if (top.entries) top.entries.push([top.key, value]);
-    else top.items.push(value);
-  };
-  const closeContainer = (): void => {
-    const { entries, items, start } = stack.pop() as JsonContainer;
-    scanner.offset++;
-    const depth = stack.length + 1;
-    // The outermost container beyond the limit becomes raw text. Deeper ones are part of that text, so null stands in
-    // for them.
-    if (depth > MAX_PARSED_DEPTH)
-      addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scanner.offset))) : null);
-    else addValue(entries ? objectFromEntries(entries) : items);
-  };
-  const readKey = (top: JsonContainer): void => {
-    scanner.skipWhitespace();
-    if (text[scanner.offset] !== '"') throw scanner.syntaxError("looking for beginning of object key string");
-    top.key = scanner.readString();
-    scanner.skipWhitespace();
-    if (text[scanner.offset] !== ":") throw scanner.syntaxError("after object key");
-    scanner.offset++;
-  };
-
-  for (;;) {
-    scanner.skipWhitespace();
-    const char = text[scanner.offset];
-    if (char === "{" || char === "[") {
-      // Open a container. Unless it is empty, the next iteration reads its first value.
-      if (stack.length >= MAX_DEPTH) throw scanner.syntaxError("exceeded max depth");
-      const top: JsonContainer = {
-        start: scanner.offset++,
-        entries: char === "{" ? [] : undefined,
-        items: [],
-        key: "",
-      };
-      stack.push(top);
-      scanner.skipWhitespace();
-      if (text[scanner.offset] !== (char === "{" ? "}" : "]")) {
-        if (char === "{") readKey(top);
-        continue;
-      }
-      closeContainer();
-    } else addValue(scanner.readScalar());
-    // a value is followed by a comma or by the end of its container
-    for (;;) {
-      scanner.skipWhitespace();
-      const top = stack[stack.length - 1];
-      if (!top) {
-        if (scanner.offset < text.length) throw scanner.syntaxError("after top-level value");
-        return root as ExactJson;
-      }
-      if (text[scanner.offset] === ",") {
-        scanner.offset++;
-        if (top.entries) readKey(top);
-        break;
-      }
-      if (text[scanner.offset] !== (top.entries ? "}" : "]"))
-        throw scanner.syntaxError(top.entries ? "after object key:value pair" : "after array element");
-      closeContainer();
-    }
-  }
+  return new ExactJsonParser(new JsonScanner(text)).parse();
 }
 
 /**
@@ -342,9 +414,9 @@ export function parseJson(text: string): unknown {
  */
 export function parsePatch(text: string): unknown {
   // Only a fraction, an exponent or a large integer needs the lossless parser.
-  return /\d[.eE]|\d{16}/.test(text)
-    ? toPlainJson(parseExactly(text), (number) => String(toGoNumber(number)) !== number.text)
-    : parseJson(text);
+  if (!/\d[.eE]|\d{16}/.test(text)) return parseJson(text);
+  const wouldLoseSpelling = (number: NumberText): boolean => String(toGoNumber(number)) !== number.text;
+  return toPlainJson(parseExactly(text), wouldLoseSpelling);
 }
 
 /**
@@ -361,6 +433,8 @@ export function findFloatOverflow(value: unknown): string | undefined {
   return undefined;
 }
 
+const isContainer = (value: unknown): value is object => typeof value === "object" && value !== null;
+
 /**
  * Checks, without recursion, whether a value is nested deeper than twice MAX_PARSED_DEPTH. Parsing never produces such
  * a value, but combining parsed values can.
@@ -369,11 +443,7 @@ export function nestsTooDeep(value: unknown): boolean {
   let level: unknown[] = [value];
   for (let depth = 0; level.length > 0; depth++) {
     if (depth > MAX_PARSED_DEPTH * 2) return true;
-    level = level.flatMap((item) =>
-      typeof item === "object" && item !== null
-        ? Object.values(item).filter((value) => typeof value === "object" && value !== null)
-        : [],
-    );
+    level = level.flatMap((item) => (isContainer(item) ? Object.values(item).filter(isContainer) : []));
   }
   return false;
 }
@@ -387,7 +457,8 @@ function isTextTooDeep(text: string): boolean {
     const code = text.charCodeAt(i);
     if (code === QUOTE) i = endOfString(text, i);
     else if (code === OPEN_OBJECT || code === OPEN_LIST) {
-      if (++depth > MAX_PARSED_DEPTH) return true;
+      depth++;
+      if (depth > MAX_PARSED_DEPTH) return true;
     } else if (code === CLOSE_OBJECT || code === CLOSE_LIST) depth--;
   }
   return false;
@@ -397,9 +468,9 @@ const INT64_LIMIT = 2n ** 63n;
 
 /** Converts a number as Go does for `interface{}`: to an exact int64 if possible, otherwise to a float. */
 function toGoNumber({ value, integer }: NumberText): number | bigint {
-  return integer === undefined || Number.isSafeInteger(value) || integer < -INT64_LIMIT || integer >= INT64_LIMIT
-    ? value
-    : integer;
+  if (integer === undefined || Number.isSafeInteger(value)) return value;
+  const fitsInt64 = integer >= -INT64_LIMIT && integer < INT64_LIMIT;
+  return fitsInt64 ? integer : value;
 }
 
 /**
@@ -421,8 +492,11 @@ export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boo
 export function countKeysDeep(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   let count = 0;
-  if (Array.isArray(value)) for (const item of value) count += countKeysDeep(item);
-  else for (const key in value) count += 1 + countKeysDeep((value as Record<string, unknown>)[key]);
+  if (Array.isArray(value)) {
+    for (const item of value) count += countKeysDeep(item);
+  } else {
+    for (const key in value) count += 1 + countKeysDeep((value as Record<string, unknown>)[key]);
+  }
   return count;
 }
 
@@ -434,22 +508,24 @@ export function duplicateFields(text: string, value?: unknown): string[] {
   const keys = countJsonKeys(text);
   if (keys >= 0 && keys === countKeysDeep(value ?? JSON.parse(text))) return [];
   const found = new Set<string>();
-  const walk = (value: ExactJson, path: string): void => {
-    if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText) return;
-    if (Array.isArray(value)) {
-      for (const [i, item] of value.entries()) walk(item, `${path}[${i}]`);
-      return;
-    }
-    const seen = new Set<string>();
-    for (const [key, item] of value instanceof JsonEntries ? value.list : Object.entries(value)) {
-      const fieldPath = path ? `${path}.${key}` : key;
-      if (seen.has(key)) found.add(`duplicate field ${quote(fieldPath)}`);
-      seen.add(key);
-      walk(item, fieldPath);
-    }
-  };
-  walk(parseExactly(text), "");
+  collectDuplicateFields(parseExactly(text), "", found);
   return [...found].slice(0, MAX_STRICT_ERRORS);
+}
+
+function collectDuplicateFields(value: ExactJson, path: string, found: Set<string>): void {
+  if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText) return;
+  if (Array.isArray(value)) {
+    for (const [i, item] of value.entries()) collectDuplicateFields(item, `${path}[${i}]`, found);
+    return;
+  }
+
+  const seen = new Set<string>();
+  for (const [key, item] of value instanceof JsonEntries ? value.list : Object.entries(value)) {
+    const fieldPath = path ? `${path}.${key}` : key;
+    if (seen.has(key)) found.add(`duplicate field ${quote(fieldPath)}`);
+    seen.add(key);
+    collectDuplicateFields(item, fieldPath, found);
+  }
 }
 
 /** Go's limit on the number of strict decoding errors. */

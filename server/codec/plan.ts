@@ -1,5 +1,7 @@
 /**
- * Compiles a decoder for each struct in the generated schema. A decoder takes parsed JSON that preserves number literals and duplicate keys (`ExactJson`), and returns the value as Go would serialize it.
+ * Compiles a decoder for each struct in the generated schema. A decoder takes parsed JSON that preserves number
+ * literals and duplicate keys (`ExactJson`), and returns the value as Go would serialize it.
+ *
  * Callers first try fast mode, in which a type mismatch throws `RETRY` and unknown fields are only counted. With a
  * `DecodeTracker`, decoding continues after errors and collects them, as in Go.
  */
@@ -16,15 +18,15 @@ import { DecodeTracker, TypeMismatchError } from "./tracker.js";
 /** Thrown in fast mode for a value of the wrong type. */
 export const RETRY = new Error("decode again with a track");
 
-/**
- * The state of the current fast-mode decode. It can be global because decodes are synchronous and never nested. `keys`
- * counts all keys if `counting` is set, and `unknown` counts unknown keys. `storing` means that the result will be
- * persisted.
- */
+/** The state of the current fast-mode decode. It can be global because decodes are synchronous and never nested. */
 export const fastDecodeState: {
+  /** Whether to count the keys. */
   counting: boolean;
+  /** The number of keys so far, if `counting` is set. */
   keys: number;
+  /** The number of unknown keys so far. */
   unknown: number;
+  /** Whether the result will be persisted. */
   storing: boolean;
   /** Objects that are already canonical, and are reused without decoding. */
   kept: ReadonlySet<unknown> | undefined;
@@ -59,6 +61,7 @@ interface FieldSlot {
   /** Whether the field is a plain string. Most fields are, and fast mode accepts them without calling `decode`. */
   readonly isString: boolean;
   readonly presence: FieldPresence;
+  /** Creates the value that Go serializes if the field is unset. */
   readonly zero: () => unknown;
   /**
    * The field's path as Go's error messages show it: the Go names of the embedded structs that contain the field,
@@ -68,10 +71,14 @@ interface FieldSlot {
 }
 
 interface StructPlan {
+  /** The struct's name in the generated schema. */
   readonly name: string;
+  /** The Go name, which errors about the struct's fields show. */
   readonly go: string;
+  /** The Go type, which errors about the struct itself show. */
   readonly type: string;
   readonly slots: readonly FieldSlot[];
+  /** The index of each slot, by its JSON name. */
   readonly index: ReadonlyMap<string, number>;
   /** A bitmask of the fields that are always serialized. Undefined if the struct has too many fields for a bitmask. */
   readonly alwaysWrittenMask: number | undefined;
@@ -105,16 +112,19 @@ function getStructPlan(name: string): StructPlan {
   return plan;
 }
 
+const isNilable = ({ pointer, type }: FieldFact): boolean => pointer || type.k === "list" || type.k === "map";
+
+function presenceOf(field: FieldFact): FieldPresence {
+  if (!field.omitempty && !field.omitzero) return "always";
+  if (isNilable(field)) return "present";
+  if (field.type.k === "scalar") return "truthy";
+  // Go's `omitempty` has no effect on a struct.
+  return field.omitzero ? "present" : "always";
+}
+
 function compileSlot(field: FieldFact, struct: string): FieldSlot {
   const { type } = field;
-  const isCollection = type.k === "list" || type.k === "map";
-
-  let presence: FieldPresence = "always";
-  if (field.omitempty || field.omitzero) {
-    if (field.pointer || isCollection) presence = "present";
-    else if (type.k === "scalar") presence = "truthy";
-    else if (field.omitzero) presence = "present";
-  }
+  const presence = presenceOf(field);
   const embedded = field.inlineGo ?? (field.inlineOf ? [bareName(field.inlineOf)] : []);
   const keepsEmpty = isStoredAsJson(struct) && presence === "always";
   const decode = compileDecoder(type, keepsEmpty);
@@ -124,7 +134,7 @@ function compileSlot(field: FieldFact, struct: string): FieldSlot {
     decode: distinguishesZeroTime(struct, field) ? keepingZeroTime(decode) : decode,
     isString: type.k === "scalar" && type.name === "string",
     presence,
-    zero: field.pointer || isCollection ? () => null : zeroValueFactory(type),
+    zero: isNilable(field) ? () => null : zeroValueFactory(type),
     context: [...embedded, field.name],
   };
 }
@@ -187,7 +197,7 @@ export function structDecoder(name: string): Decoder {
  * Compiles a type's decoder. Empty lists and maps are preserved, because defaulting, validation, errors and field
  * managers distinguish them from missing values. They are dropped when storing, unless `keepsEmpty` is set.
  */
-function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
+function compileDecoder(type: TypeRef, keepsEmpty = false): Decoder {
   switch (type.k) {
     case "scalar":
       return scalarDecoder(type);
@@ -202,7 +212,10 @@ function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
   }
 }
 
-/** Handles a type mismatch. Fast mode aborts, while a tracker records the error and skips the value. */
+/**
+ * Handles a type mismatch. Fast mode aborts, while a tracker records the error and skips the value. With `withNumber`,
+ * the error about a number includes the number.
+ */
 function typeMismatch(
   value: ExactJson,
   type: string,
@@ -242,22 +255,24 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
       };
     case "bytes":
       return bytesDecoder(goTypeName);
-    default: {
-      const [low, high] = INTEGER_RANGES[type.name];
-      const min = Number(low);
-      const max = Number(high);
-      return (value, tracker) => {
-        if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return value;
-        if (value === null) return undefined;
-        // integers beyond 2^53 are bigints
-        const exact = value instanceof NumberText ? value.integer : value;
-        if (typeof exact === "bigint") {
-          if (exact >= low && exact <= high) return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
-        }
-        return typeMismatch(value, goTypeName, tracker, true);
-      };
-    }
+    default:
+      return integerDecoder(INTEGER_RANGES[type.name], goTypeName);
   }
+}
+
+function integerDecoder([low, high]: readonly [bigint, bigint], goTypeName: string): Decoder {
+  const min = Number(low);
+  const max = Number(high);
+  return (value, tracker) => {
+    if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return value;
+    if (value === null) return undefined;
+
+    // Integers beyond 2^53 are bigints.
+    const exact = value instanceof NumberText ? value.integer : value;
+    const isInRange = typeof exact === "bigint" && exact >= low && exact <= high;
+    if (!isInRange) return typeMismatch(value, goTypeName, tracker, true);
+    return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
+  };
 }
 
 function bytesDecoder(goTypeName: string): Decoder {
@@ -271,75 +286,113 @@ function bytesDecoder(goTypeName: string): Decoder {
       return undefined;
     }
     if (value === null) return undefined;
-    // Go reads a list of numbers as bytes
-    if (Array.isArray(value))
-      return Buffer.from(value.map((item) => (decodeByte(item, tracker) as number | undefined) ?? 0)).toString(
-        "base64",
-      );
-    return typeMismatch(value, goTypeName, tracker);
+    if (!Array.isArray(value)) return typeMismatch(value, goTypeName, tracker);
+
+    // Go reads a list of numbers as bytes.
+    const bytes = value.map((item) => (decodeByte(item, tracker) as number | undefined) ?? 0);
+    return Buffer.from(bytes).toString("base64");
   };
 }
 
-function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decoder {
-  const decodeItem = compileDecoder(type.of, false);
-  const zero = zeroValueFactory(type.of);
+/** How the items of a list, or the values of a map, are decoded. */
+interface CollectionItemPlan {
+  readonly decodeItem: Decoder;
+  /** Creates the value for an item that is null or missing. */
+  readonly zero: () => unknown;
+}
+
+function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty = false): Decoder {
+  const itemPlan: CollectionItemPlan = { decodeItem: compileDecoder(type.of), zero: zeroValueFactory(type.of) };
   const goTypeName = goType(type);
   return (value, tracker) => {
-    if (!Array.isArray(value)) return value === null ? undefined : typeMismatch(value, goTypeName, tracker);
-    const length = value.length;
-    if (length === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
-    const result: unknown[] = new Array(length);
-    const path = tracker?.path;
-    for (let i = 0; i < length; i++) {
-      if (tracker) tracker.path = `${path}[${i}]`;
-      const decoded = value[i] === undefined ? undefined : decodeItem(value[i], tracker);
-      result[i] = decoded === undefined ? zero() : decoded;
-    }
-    if (tracker) tracker.path = path as string;
-    return result;
+    if (value === null) return undefined;
+    if (!Array.isArray(value)) return typeMismatch(value, goTypeName, tracker);
+    if (value.length === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
+    return decodeItems(itemPlan, value, tracker);
   };
+}
+
+function decodeItems(
+  { decodeItem, zero }: CollectionItemPlan,
+  items: readonly ExactJson[],
+  tracker: DecodeTracker | undefined,
+): unknown[] {
+  const { length } = items;
+  const result: unknown[] = new Array(length);
+  const path = tracker?.path;
+  for (let i = 0; i < length; i++) {
+    if (tracker) tracker.path = `${path}[${i}]`;
+    const decoded = items[i] === undefined ? undefined : decodeItem(items[i], tracker);
+    result[i] = decoded === undefined ? zero() : decoded;
+  }
+  if (tracker) tracker.path = path as string;
+  return result;
 }
 
 function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder {
-  const decodeItem = compileDecoder(type.of, false);
   // In a map of bytes, a missing value becomes "" rather than null, because that is how protobuf decodes it.
   const zero = type.of.k === "scalar" && type.of.name === "bytes" ? () => "" : zeroValueFactory(type.of);
+  const itemPlan: CollectionItemPlan = { decodeItem: compileDecoder(type.of), zero };
   const goTypeName = goType(type);
   return (value, tracker) => {
     if (value === null) return undefined;
     if (isNonObject(value)) return typeMismatch(value, goTypeName, tracker);
     if (value instanceof JsonEntries && !tracker) throw RETRY;
-    const entries = value instanceof JsonEntries ? value.list : undefined;
-    const entryMap = entries ? new Map(entries) : undefined;
-    const keys = entryMap ? [...entryMap.keys()] : Object.keys(value);
+
+    const keys = distinctKeys(value);
     if (fastDecodeState.counting) fastDecodeState.keys += keys.length;
     if (keys.length === 0 && !keepsEmpty && fastDecodeState.storing) return undefined;
-    const result: Record<string, unknown> = {};
-    if (tracker) {
-      // Errors are reported in input order, while the entries are sorted by key.
-      const path = tracker.path;
-      const decoded = new Map<string, unknown>();
-      for (const [key, member] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
-        if (decoded.has(key)) tracker.addStrictError("duplicate field", key);
-        tracker.path = tracker.path ? `${path}.${key}` : key;
-        decoded.set(key, decodeItem(member, tracker));
-        tracker.path = path;
-      }
-      for (const key of keys.sort(byBytes)) setOwnProperty(result, key, decoded.get(key) ?? zero());
-      return result;
-    }
     if (!isSorted(keys)) keys.sort(byBytes);
-    for (const key of keys) {
-      const member = (value as Record<string, ExactJson>)[key];
-      const decoded = member === undefined ? undefined : decodeItem(member, undefined);
-      setOwnProperty(result, key, decoded === undefined ? zero() : decoded);
-    }
-    return result;
+    return tracker ? decodeMapTracked(itemPlan, value, keys, tracker) : decodeMapFast(itemPlan, value, keys);
   };
 }
 
+const distinctKeys = (map: object): string[] =>
+  map instanceof JsonEntries ? [...new Map(map.list).keys()] : Object.keys(map);
+
+/** Lists an object's entries in input order, including those with duplicate keys. */
+const entriesOf = (object: object): JsonEntries["list"] =>
+  object instanceof JsonEntries ? object.list : Object.entries(object);
+
+function decodeMapFast(
+  { decodeItem, zero }: CollectionItemPlan,
+  map: object,
+  sortedKeys: readonly string[],
+): Record<string, unknown> {
+  const result: Record<string, unknown> = {};
+  for (const key of sortedKeys) {
+    const member = (map as Record<string, ExactJson>)[key];
+    const decoded = member === undefined ? undefined : decodeItem(member, undefined);
+    setOwnProperty(result, key, decoded === undefined ? zero() : decoded);
+  }
+  return result;
+}
+
+/** Reports errors in input order, but returns the entries sorted by key. */
+function decodeMapTracked(
+  { decodeItem, zero }: CollectionItemPlan,
+  map: object,
+  sortedKeys: readonly string[],
+  tracker: DecodeTracker,
+): Record<string, unknown> {
+  const path = tracker.path;
+  const decoded = new Map<string, unknown>();
+  for (const [key, member] of entriesOf(map)) {
+    if (decoded.has(key)) tracker.addStrictError("duplicate field", key);
+    tracker.path = tracker.path ? `${path}.${key}` : key;
+    decoded.set(key, decodeItem(member, tracker));
+    tracker.path = path;
+  }
+
+  const result: Record<string, unknown> = {};
+  for (const key of sortedKeys) setOwnProperty(result, key, decoded.get(key) ?? zero());
+  return result;
+}
+
 function isSorted(keys: readonly string[]): boolean {
-  for (let i = 1; i < keys.length; i++) if (keys[i - 1] > keys[i]) return false;
+  for (let i = 1; i < keys.length; i++) {
+    if (keys[i - 1] > keys[i]) return false;
+  }
   return true;
 }
 
@@ -347,18 +400,24 @@ function isSorted(keys: readonly string[]): boolean {
  * Compares map keys. Go sorts by bytes, which differs from this UTF-16 order only for surrogates, and real keys have
  * none.
  */
-export const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+export function byBytes(a: string, b: string): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
 
 function addToKeyCount(value: unknown): void {
   if (value === null || typeof value !== "object") return;
-  if (Array.isArray(value)) for (const item of value) addToKeyCount(item);
-  else
-    for (const key in value) {
-      fastDecodeState.keys++;
-      addToKeyCount((value as Record<string, unknown>)[key]);
-    }
+  if (Array.isArray(value)) {
+    for (const item of value) addToKeyCount(item);
+    return;
+  }
+  for (const key in value) {
+    fastDecodeState.keys++;
+    addToKeyCount((value as Record<string, unknown>)[key]);
+  }
 }
 
+/** Creates the decoder for a type with its own JSON unmarshaller in Go, such as Time or Quantity. */
 function specialDecoder(name: GoSpecial): Decoder {
   if (name.startsWith("JSONSchemaProps")) return schemaUnionDecoder(name);
   const readSpecial = READERS[name as keyof typeof READERS];
@@ -373,86 +432,110 @@ function specialDecoder(name: GoSpecial): Decoder {
 }
 
 /**
- * Decodes the three JSONSchemaPropsOr* union types. Their Go unmarshallers start a nested decode, which ignores unknown
- * fields and restarts the error path. Source: apiextensions/v1 marshal.go.
+ * Emulates the nested decode that a Go unmarshaller starts, which ignores unknown fields and restarts the error path.
  */
-function schemaUnionDecoder(name: GoSpecial): Decoder {
-  const decodeSchema = structDecoder("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps");
-  const decodeSchemaList = listDecoder(
-    {
-      k: "list",
-      of: { k: "struct", name: "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps" },
-    },
-    false,
-  );
-  const decodeStringList = listDecoder({ k: "list", of: { k: "scalar", name: "string" } }, false);
-  const decodeNested = (decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown => {
-    if (!tracker) {
-      const { unknown } = fastDecodeState;
-      const result = decode(value, undefined);
-      fastDecodeState.unknown = unknown;
-      return result;
-    }
-    const nestedTracker = new DecodeTracker();
-    let result: unknown;
-    try {
-      result = decode(value, nestedTracker);
-    } catch (error) {
-      if (error instanceof TypeMismatchError) tracker.abort(error.mismatch);
-      throw error;
-    }
-    if (nestedTracker.error) tracker.abort(nestedTracker.error.mismatch ?? nestedTracker.error.message);
+function decodeNested(decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown {
+  if (!tracker) {
+    const { unknown } = fastDecodeState;
+    const result = decode(value, undefined);
+    fastDecodeState.unknown = unknown;
     return result;
-  };
+  }
+
+  const nestedTracker = new DecodeTracker();
+  let result: unknown;
+  try {
+    result = decode(value, nestedTracker);
+  } catch (error) {
+    if (error instanceof TypeMismatchError) tracker.abort(error.mismatch);
+    throw error;
+  }
+  if (nestedTracker.error) tracker.abort(nestedTracker.error.mismatch ?? nestedTracker.error.message);
+  return result;
+}
+
+const JSON_SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
+
+/** Decodes the three JSONSchemaPropsOr* union types. Source: apiextensions/v1 marshal.go. */
+function schemaUnionDecoder(name: GoSpecial): Decoder {
+  if (name === "JSONSchemaPropsOrBool") return schemaOrBoolDecoder();
+  if (name === "JSONSchemaPropsOrArray") return schemaOrListDecoder({ k: "struct", name: JSON_SCHEMA_PROPS });
+  return schemaOrListDecoder({ k: "scalar", name: "string" });
+}
+
+function schemaOrBoolDecoder(): Decoder {
+  const decodeSchema = structDecoder(JSON_SCHEMA_PROPS);
   return (value, tracker) => {
-    if (name === "JSONSchemaPropsOrBool") {
-      if (typeof value === "boolean") return value;
-      if (jsonTypeName(value) === "object" && value !== null) return decodeNested(decodeSchema, value, tracker);
-      if (!tracker) throw RETRY;
-      return tracker.abort("boolean or JSON schema expected");
-    }
+    if (typeof value === "boolean") return value;
+    if (jsonTypeName(value) === "object" && value !== null) return decodeNested(decodeSchema, value, tracker);
+    if (!tracker) throw RETRY;
+    return tracker.abort("boolean or JSON schema expected");
+  };
+}
+
+function schemaOrListDecoder(itemType: TypeRef): Decoder {
+  const decodeSchema = structDecoder(JSON_SCHEMA_PROPS);
+  const decodeList = listDecoder({ k: "list", of: itemType });
+  return (value, tracker) => {
     if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText)
       return undefined;
-    if (!Array.isArray(value)) return decodeNested(decodeSchema, value, tracker);
-    return decodeNested(name === "JSONSchemaPropsOrArray" ? decodeSchemaList : decodeStringList, value, tracker);
+    return decodeNested(Array.isArray(value) ? decodeList : decodeSchema, value, tracker);
   };
 }
 
 function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker | undefined): unknown {
   if (value === null) return undefined;
   if (isNonObject(value)) return typeMismatch(value, plan.type, tracker);
-  if (value instanceof JsonEntries && !tracker) throw RETRY;
+  if (tracker) return writeAllSlots(plan.slots, decodeFieldsTracked(plan, value, tracker));
+  if (value instanceof JsonEntries) throw RETRY;
+  return decodeStructFast(plan, value);
+}
+
+function decodeStructFast(plan: StructPlan, value: Readonly<Record<string, ExactJson>>): Record<string, unknown> {
   const { slots, index, alwaysWrittenMask } = plan;
   const decoded: unknown[] = new Array(slots.length);
-  // Bit i is set if slot i must be written. The mask is not used for structs with more than 32 fields.
-  let pendingBits = alwaysWrittenMask ?? 0;
+  // Bit i is set if the value has the field of slot i. The mask is not used for structs with more than 32 fields.
+  let presentMask = 0;
   const unknownNames = fastDecodeState.unknownFields?.[plan.name];
-  if (tracker) decodeFieldsTracked(plan, value, tracker, decoded);
-  else
-    for (const key in value) {
-      const item = (value as Record<string, ExactJson>)[key];
-      if (item === undefined) continue;
-      if (fastDecodeState.counting) fastDecodeState.keys++;
-      const i = index.get(key);
-      if (i === undefined || unknownNames?.includes(key)) {
-        fastDecodeState.unknown++;
-        continue;
-      }
-      const slot = slots[i];
-      const isCanonical = typeof item === "string" ? slot.isString : fastDecodeState.kept?.has(item);
-      decoded[i] = isCanonical ? item : slot.decode(item, undefined);
-      pendingBits |= 1 << i;
+  for (const key in value) {
+    const item = value[key];
+    if (item === undefined) continue;
+    if (fastDecodeState.counting) fastDecodeState.keys++;
+    const i = index.get(key);
+    if (i === undefined || unknownNames?.includes(key)) {
+      fastDecodeState.unknown++;
+      continue;
     }
+    const slot = slots[i];
+    const isCanonical = typeof item === "string" ? slot.isString : fastDecodeState.kept?.has(item);
+    decoded[i] = isCanonical ? item : slot.decode(item, undefined);
+    presentMask |= 1 << i;
+  }
+
+  if (alwaysWrittenMask === undefined) return writeAllSlots(slots, decoded);
+  return writeMaskedSlots(slots, decoded, alwaysWrittenMask | presentMask);
+}
+
+function writeAllSlots(slots: readonly FieldSlot[], decoded: readonly unknown[]): Record<string, unknown> {
   const result: Record<string, unknown> = {};
-  if (tracker || alwaysWrittenMask === undefined)
-    for (let i = 0; i < slots.length; i++) writeSlot(result, slots[i], decoded[i]);
-  // visit only the fields that are present: a volume, for example, sets one of thirty
-  else
-    for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
-      // The index of the lowest set bit, which the loop then clears.
-      const i = 31 - Math.clz32(pendingBits & -pendingBits);
-      writeSlot(result, slots[i], decoded[i]);
-    }
+  for (let i = 0; i < slots.length; i++) writeSlot(result, slots[i], decoded[i]);
+  return result;
+}
+
+/** Visits only the slots whose bits are set in `mask`. A volume, for example, sets only one of its thirty fields. */
+function writeMaskedSlots(
+  slots: readonly FieldSlot[],
+  decoded: readonly unknown[],
+  mask: number,
+): Record<string, unknown> {
+  const result: Record<string, unknown> = {};
+  let pendingBits = mask;
+  while (pendingBits !== 0) {
+    const lowestBit = pendingBits & -pendingBits;
+    const i = 31 - Math.clz32(lowestBit);
+    writeSlot(result, slots[i], decoded[i]);
+    pendingBits ^= lowestBit;
+  }
   return result;
 }
 
@@ -461,13 +544,13 @@ function writeSlot(result: Record<string, unknown>, slot: FieldSlot, value: unkn
   else if (value !== undefined && (slot.presence === "present" || value)) result[slot.name] = value;
 }
 
-/** Decodes a struct's fields into `decoded`, which is indexed like the plan's slots. Reports errors to `tracker`. */
-function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker, decoded: unknown[]): void {
+/** Returns a struct's decoded fields, indexed like the plan's slots. Reports errors to `tracker`. */
+function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker): unknown[] {
   const { slots, index } = plan;
   const { path, struct, fields } = tracker;
+  const decoded: unknown[] = new Array(slots.length);
   const seenValues = new Map<number, ExactJson>();
-  const entries = value instanceof JsonEntries ? value.list : Object.entries(value as Record<string, ExactJson>);
-  for (const [key, item] of entries) {
+  for (const [key, item] of entriesOf(value)) {
     if (item === undefined) continue;
     const i = index.get(key);
     if (i === undefined || fastDecodeState.unknownFields?.[plan.name]?.includes(key)) {
@@ -477,6 +560,7 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
     const slot = slots[i];
     const earlierValue = seenValues.get(i);
     if (earlierValue !== undefined) tracker.addStrictError("duplicate field", key);
+
     tracker.path = path ? `${path}.${key}` : key;
     tracker.struct = plan.go;
     tracker.fields = [...fields, ...slot.context];
@@ -484,6 +568,7 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
     tracker.path = path;
     tracker.struct = struct;
     tracker.fields = fields;
+
     const merged =
       earlierValue === undefined ? item : mergeDuplicate(slot.field.type, slot.field.pointer, earlierValue, item);
     seenValues.set(i, merged);
@@ -491,6 +576,7 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
     // the errors of both values are already recorded.
     if (earlierValue !== undefined && !tracker.error) decoded[i] = slot.decode(merged, new DecodeTracker());
   }
+  return decoded;
 }
 
 const isNonObject = (
@@ -501,34 +587,36 @@ const isNonObject = (
 const isObject = (value: ExactJson): value is { [key: string]: ExactJson } =>
   value !== null && !isNonObject(value) && !(value instanceof JsonEntries);
 
+/** Whether Go keeps the existing value of this type, unless it is behind a pointer, when it decodes null. */
+function ignoresNull(type: TypeRef): boolean {
+  if (type.k === "scalar") return type.name !== "bytes";
+  if (type.k === "special") return /^(RawExtension|FieldsV1|JSON)$/.test(type.name);
+  return type.k === "struct";
+}
+
 /**
  * Emulates Go decoding `second` into the existing value `first`. Structs and list items keep omitted fields, and maps
  * are merged.
  */
 function mergeDuplicate(type: TypeRef, pointer: boolean | undefined, first: ExactJson, second: ExactJson): ExactJson {
-  if (second === null) {
-    const ignoresNull =
-      !pointer &&
-      (type.k === "struct" ||
-        (type.k === "scalar" && type.name !== "bytes") ||
-        (type.k === "special" && /^(RawExtension|FieldsV1|JSON)$/.test(type.name)));
-    return ignoresNull ? first : null;
-  }
+  if (second === null) return !pointer && ignoresNull(type) ? first : null;
   if (type.k === "list" && Array.isArray(first) && Array.isArray(second)) {
     return second.map((item, i) => (i < first.length ? mergeDuplicate(type.of, type.of.ptr, first[i], item) : item));
   }
   if (!isObject(first) || !isObject(second)) return second;
   if (type.k === "map") return { ...first, ...second };
   if (type.k !== "struct") return second;
+
   const result: { [key: string]: ExactJson } = { ...first };
   const { slots, index } = getStructPlan(type.name);
   for (const [key, value] of Object.entries(second)) {
-    const slot = slots[index.get(key) ?? -1];
-    setOwnProperty(
-      result,
-      key,
-      slot && key in first ? mergeDuplicate(slot.field.type, slot.field.pointer, first[key], value) : value,
-    );
+    const slotIndex = index.get(key);
+    let merged = value;
+    if (slotIndex !== undefined && key in first) {
+      const { field } = slots[slotIndex];
+      merged = mergeDuplicate(field.type, field.pointer, first[key], value);
+    }
+    setOwnProperty(result, key, merged);
   }
   return result;
 }

@@ -51,8 +51,7 @@ interface ResponseBody {
  * Wget and browsers. Source: negotiation.isPrettyPrint.
  */
 function isPrettyPrint({ url, headers }: FastifyRequest): boolean {
-  const index = url.indexOf("pretty");
-  const value = index < 0 ? "" : (new URLSearchParams(url.slice(url.indexOf("?") + 1)).get("pretty") ?? "");
+  const value = url.includes("pretty") ? new URLSearchParams(url.slice(url.indexOf("?") + 1)).get("pretty") : null;
   // Source: strconv.ParseBool
   if (value) return /^(1|t|T|TRUE|true|True)$/.test(value);
   return /^(curl|Wget|Mozilla\/5\.0)/.test(headers["user-agent"] ?? "");
@@ -65,22 +64,24 @@ async function send(
   body: ResponseBody,
 ): Promise<void> {
   reply.request.audit?.logResponseObject(body.status, () => body.json().toString("utf8"));
+  const replyWithType = (type: string): FastifyReply =>
+    reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
+
   const protobufEncoder = getProtobufEncoder(accepted.mediaType);
   const protobufBytes =
     protobufEncoder && body.protobuf(protobufEncoder instanceof Promise ? await protobufEncoder : protobufEncoder);
-  const replyWithType = (type: string): FastifyReply =>
-    reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
   if (protobufBytes) return sendBytes(replyWithType("application/vnd.kubernetes.protobuf"), protobufBytes);
+
   if (accepted.mediaType === "application/yaml") {
     const { jsonToYaml } = await yamlCodec();
     return sendBytes(replyWithType("application/yaml"), Buffer.from(jsonToYaml(body.json().toString("utf8"))));
   }
+
   const json = body.json();
+  const isIndented = accepted.pretty || isPrettyPrint(reply.request);
   return sendBytes(
     replyWithType("application/json"),
-    accepted.pretty || isPrettyPrint(reply.request)
-      ? Buffer.from(indentJson(json.toString("utf8")))
-      : Buffer.concat([json, NEWLINE]),
+    isIndented ? Buffer.from(indentJson(json.toString("utf8"))) : Buffer.concat([json, NEWLINE]),
   );
 }
 
@@ -117,6 +118,23 @@ const valueBody = (value: object): ResponseBody => ({
   protobuf: (encoder) => encoder.encodeProtobuf(value),
 });
 
+/** Wraps a verb's result as a response body. If the result is a stored entry, its bytes are reused. */
+function verbResponseBody(response: VerbResponse, kind: Kind | undefined): ResponseBody {
+  const { entry, apiVersion } = response;
+  return {
+    status: response.kind === "Status" ? (response.object as unknown as Status) : undefined,
+    json() {
+      const isCustomObject = kind?.kind === response.kind && !kind.schema.builtIn;
+      if (entry) return isCustomObject ? entry.bytes : withTypeMeta(entry.bytes, apiVersion, response.kind);
+      return valueBody(isCustomObject ? withSortedKeys(response.object) : response.object).json();
+    },
+    protobuf: (encoder) =>
+      entry && kind?.kind === response.kind
+        ? encoder.encodeEntry(entry, kind, decodeEntry)
+        : encoder.encodeProtobuf({ ...response.object, kind: response.kind, apiVersion }),
+  };
+}
+
 /** Sends an object in the negotiated representation. A Status is never transformed. */
 export function sendResponse(
   reply: FastifyReply,
@@ -130,37 +148,22 @@ export function sendResponse(
   // Validate `includeObject` now, so that an invalid value is rejected even if the response is a Status and no Table is
   // built.
   if (as === "Table") rendering.includeObject();
-  if (!as || response.kind === "Status" || !kind) {
-    const { entry, apiVersion } = response;
-    const body: ResponseBody = {
-      status: response.kind === "Status" ? (response.object as unknown as Status) : undefined,
-      json() {
-        const isCustomObject = kind?.kind === response.kind && !kind.schema.builtIn;
-        if (entry) return isCustomObject ? entry.bytes : withTypeMeta(entry.bytes, apiVersion, response.kind);
-        return valueBody(isCustomObject ? withSortedKeys(response.object) : response.object).json();
-      },
-      protobuf: (encoder) =>
-        entry && kind?.kind === response.kind
-          ? encoder.encodeEntry(entry, kind, decodeEntry)
-          : encoder.encodeProtobuf({ ...response.object, kind: response.kind, apiVersion }),
-    };
-    return send(reply, response.code, accepted, body);
-  }
-  const version = accepted.version ?? "v1";
-  if (as === "PartialObjectMetadataList" && !kind.schema.builtIn) throw bareError("content is not a list");
-  if (as === "PartialObjectMetadataList")
+  if (!as || response.kind === "Status" || !kind)
+    return send(reply, response.code, accepted, verbResponseBody(response, kind));
+
+  if (as === "PartialObjectMetadataList") {
+    if (!kind.schema.builtIn) throw bareError("content is not a list");
     throw notAcceptableText(
       `you requested PartialObjectMetadataList, but the requested object is not a list (*${goType(kind)})`,
     );
+  }
+
+  const version = accepted.version ?? "v1";
+  const { object } = response;
   const body =
     as === "Table"
-      ? toTable(
-          kind,
-          [response.object],
-          { resourceVersion: response.object.metadata.resourceVersion },
-          tableOptions(rendering, version),
-        )
-      : toPartialObjectMetadata(kind, response.object, version);
+      ? toTable(kind, [object], { resourceVersion: object.metadata.resourceVersion }, tableOptions(rendering, version))
+      : toPartialObjectMetadata(kind, object, version);
   return send(reply, response.code, accepted, valueBody(body));
 }
 
@@ -171,80 +174,83 @@ const tableOptions = ({ now, includeObject }: ResponseOptions, version: string) 
 });
 
 /** Returns the internal Go type name for error messages, such as `core.ConfigMap`. */
-const goType = (kind: Kind): string =>
-  kind.schema.builtIn
-    ? `${kind.group === "" ? "core" : kind.group.split(".")[0]}.${kind.kind}`
-    : "unstructured.Unstructured";
+function goType(kind: Kind): string {
+  if (!kind.schema.builtIn) return "unstructured.Unstructured";
+  const goPackage = kind.group === "" ? "core" : kind.group.split(".")[0];
+  return `${goPackage}.${kind.kind}`;
+}
 
 function notAcceptableText(message: string): ApiError {
   const error = notAcceptable([]);
   return new ApiError({ ...error.status, message });
 }
 
+const listMetadataOf = (page: ListPage) => ({
+  ...(page.resourceVersion ? { resourceVersion: page.resourceVersion } : {}),
+  ...(page.continue ? { continue: page.continue } : {}),
+  ...(page.remainingItemCount !== undefined ? { remainingItemCount: page.remainingItemCount } : {}),
+});
+
+function encodeJsonList(page: ListPage): ListParts {
+  const { kind, entries } = page;
+  const metadata = listMetadataOf(page);
+  const apiVersion = apiVersionOf(kind);
+  const listKind = kind.listKind ?? `${kind.kind}List`;
+  const item = (entry: KeyValue): Buffer => entry.bytes;
+  if (kind.schema.builtIn) return { ...listFrame(apiVersion, listKind, metadata), form: "json", entries, item };
+  return {
+    ...mapListFrame(apiVersion, listKind, withSortedKeys(metadata)),
+    form: `json ${kind.schema.name}`,
+    entries,
+    item,
+  };
+}
+
+async function sendFullObjects(reply: FastifyReply, page: ListPage, accepted: NegotiatedMediaType): Promise<void> {
+  const needsReformatting =
+    accepted.mediaType === "application/yaml" ||
+    (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)));
+  if (needsReformatting)
+    return send(reply, 200, accepted, {
+      json: () => joinList(encodeJsonList(page)).subarray(0, -NEWLINE.length),
+      protobuf: () => undefined,
+    });
+
+  reply.request.audit?.logResponseObject(undefined, () => joinList(encodeJsonList(page)).toString("utf8").trimEnd());
+  const { kind, entries } = page;
+  const protobufEncoder = await getProtobufEncoder(accepted.mediaType);
+  if (protobufEncoder)
+    await forEachYielding(entries, (entry) => protobufEncoder.prepareEntry(entry, kind, decodeEntry));
+
+  reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? ""));
+  if (!protobufEncoder) return sendList(reply, encodeJsonList(page));
+  const protobufList = protobufEncoder.encodeList(kind, listMetadataOf(page), entries, decodeEntry);
+  return sendList(reply, { ...protobufList, form: `protobuf ${kind.schema.name}`, entries });
+}
+
 /** Sends one page of a list, as full objects, a Table or a PartialObjectMetadataList. */
 export async function sendPage(reply: FastifyReply, page: ListPage, rendering: ResponseOptions): Promise<void> {
   const { accepted } = rendering;
+  if (!accepted.as) return sendFullObjects(reply, page, accepted);
+
   const { kind } = page;
-  const metadata = {
-    ...(page.resourceVersion ? { resourceVersion: page.resourceVersion } : {}),
-    ...(page.continue ? { continue: page.continue } : {}),
-    ...(page.remainingItemCount !== undefined ? { remainingItemCount: page.remainingItemCount } : {}),
-  };
+  const metadata = listMetadataOf(page);
   const version = accepted.version ?? "v1";
-  if (!accepted.as) {
-    const { entries } = page;
-    const encodeJsonList = (): ListParts => {
-      const apiVersion = apiVersionOf(kind);
-      const listKind = kind.listKind ?? `${kind.kind}List`;
-      const item = (entry: KeyValue): Buffer => entry.bytes;
-      if (kind.schema.builtIn) return { ...listFrame(apiVersion, listKind, metadata), form: "json", entries, item };
-      return {
-        ...mapListFrame(apiVersion, listKind, withSortedKeys(metadata)),
-        form: `json ${kind.schema.name}`,
-        entries,
-        item,
-      };
-    };
-    const needsReformatting =
-      accepted.mediaType === "application/yaml" ||
-      (accepted.mediaType === "application/json" && (accepted.pretty || isPrettyPrint(reply.request)));
-    if (needsReformatting)
-      return send(reply, 200, accepted, {
-        json: () => joinList(encodeJsonList()).subarray(0, -NEWLINE.length),
-        protobuf: () => undefined,
-      });
-    reply.request.audit?.logResponseObject(undefined, () => joinList(encodeJsonList()).toString("utf8").trimEnd());
-    const protobufEncoder = await getProtobufEncoder(accepted.mediaType);
-    if (protobufEncoder)
-      await forEachYielding(entries, (entry) => protobufEncoder.prepareEntry(entry, kind, decodeEntry));
-    return sendList(
-      reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? "")),
-      protobufEncoder
-        ? {
-            ...protobufEncoder.encodeList(kind, metadata, entries, decodeEntry),
-            form: `protobuf ${kind.schema.name}`,
-            entries,
-          }
-        : encodeJsonList(),
-    );
-  }
   const objects = page.entries.map((entry) => decodeEntry(entry, kind));
-  if (accepted.as === "Table")
-    return send(
-      reply,
-      200,
-      accepted,
-      valueBody(toTable(kind, objects, metadata, { ...tableOptions(rendering, version), isList: true })),
-    );
+  if (accepted.as === "Table") {
+    const table = toTable(kind, objects, metadata, { ...tableOptions(rendering, version), isList: true });
+    return send(reply, 200, accepted, valueBody(table));
+  }
   if (accepted.as === "PartialObjectMetadata")
     throw notAcceptableText(
       `you requested PartialObjectMetadata, but the requested object is a list (*${goType(kind)}List)`,
     );
+
   const body = {
     kind: "PartialObjectMetadataList",
     apiVersion: `meta.k8s.io/${version}`,
     metadata,
-    // upstream appends to a nil slice, so an empty list is null
+    // Upstream appends to a nil slice, so an empty list is null.
     items: objects.length ? objects.map((object) => toPartialObjectMetadata(kind, object, version)) : null,
   };
   return send(reply, 200, accepted, valueBody(body));

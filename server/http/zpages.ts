@@ -10,11 +10,13 @@ import type { MediaType } from "./negotiate.js";
 import type { NonResourceRequest } from "./non-resource.js";
 import { sendValue } from "./respond.js";
 
-const MEDIA = ["application/json", "application/yaml", "text/plain"];
+const OBJECT_MEDIA_TYPES: readonly MediaType[] = ["application/json", "application/yaml"];
+const TEXT_MEDIA_TYPE = "text/plain";
 
 /** The data about one server. */
 interface ZPagesOptions {
   readonly now: () => number;
+  /** The server's start time, in milliseconds since the epoch. */
   readonly started: number;
   readonly goVersion: string;
   /** The Kubernetes version, such as `1.36.3`. */
@@ -27,24 +29,26 @@ interface ZPagesOptions {
 
 type ZPagesFormat = { readonly mediaType: MediaType; readonly version: string } | "text";
 
+function matchesMediaRange(range: { readonly type: string; readonly subtype: string }, mediaType: string): boolean {
+  const [type, subtype] = mediaType.split("/");
+  return (range.type === "*" || range.type === type) && (range.subtype === "*" || range.subtype === subtype);
+}
+
 /**
  * Negotiates the format. JSON and YAML require a kind in the Accept header, and plain text forbids one. Source:
  * negotiation.NegotiateMediaTypeOptions with StatuszEndpointRestrictions.
  */
 function negotiateFormat(accept: string | undefined, kind: string): ZPagesFormat {
   if (!accept?.trim()) return "text";
-  for (const { type, subtype, params } of parseAccept(accept)) {
-    for (const media of MEDIA) {
-      const [mediaType, mediaSubtype] = media.split("/");
-      if ((type !== "*" && type !== mediaType) || (subtype !== "*" && subtype !== mediaSubtype)) continue;
-      const { as, g, v = "" } = params;
-      if (media === "text/plain") {
-        if (as === undefined) return "text";
-      } else if (as === kind && g === "config.k8s.io" && (v === "v1alpha1" || v === "v1beta1"))
-        return { mediaType: media as MediaType, version: v };
-    }
+  for (const range of parseAccept(accept)) {
+    const { as: requestedKind, g: group, v: version = "" } = range.params;
+    if (requestedKind === undefined && matchesMediaRange(range, TEXT_MEDIA_TYPE)) return "text";
+
+    const namesKind = requestedKind === kind && group === "config.k8s.io" && ["v1alpha1", "v1beta1"].includes(version);
+    const mediaType = OBJECT_MEDIA_TYPES.find((candidate) => matchesMediaRange(range, candidate));
+    if (namesKind && mediaType) return { mediaType, version };
   }
-  throw notAcceptable(MEDIA);
+  throw notAcceptable([...OBJECT_MEDIA_TYPES, TEXT_MEDIA_TYPE]);
 }
 
 /** Successive responses use different separators, to discourage programs from parsing the text. */
@@ -105,11 +109,12 @@ export class ZPages {
     const page = kind.toLowerCase();
     if (format === "text") {
       const head = `\napiserver ${page}\nWarning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.\n`;
-      reply
-        .header("content-type", "text/plain; charset=utf-8")
-        .send(`${head}${text(DELIMITERS[this.pageCount++ % DELIMITERS.length])}\n`);
+      const delimiter = DELIMITERS[this.pageCount % DELIMITERS.length];
+      this.pageCount++;
+      reply.header("content-type", "text/plain; charset=utf-8").send(`${head}${text(delimiter)}\n`);
       return;
     }
+
     const { mediaType, version } = format;
     if (version === "v1alpha1")
       reply.header(

@@ -70,6 +70,7 @@ export function patch(
   // The HTTP layer also checks this, but in-process clients do not pass through it.
   if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn)
     throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
+
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
       isApply,
@@ -78,25 +79,40 @@ export function patch(
           ? applyScale(attempt, ctx, target, scale, request)
           : applyPatch(ctx, { schema: SCALE_SCHEMA }, scale, request),
     });
+
   return mutate(services, ctx, target, {
     allowCreate: (isApply && subresource === "") || kind.allowCreateOnUpdate === true,
-    transform(current, services) {
-      if (isApply) return applyServerSide(services, ctx, target, current, request);
+    transform(current, attempt) {
+      if (isApply) return applyServerSide(attempt, ctx, target, current, request);
       if (!current) throw notFound(resourceName(kind), target.name);
-      const { kinds } = services;
-      const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (input) =>
-        decodeInVersion(kind, kinds.findVersion(kind, input.apiVersion ?? "") ?? kind, input, kinds.release),
-      );
-      // The result of a strategic patch bypasses `decodeInVersion`, so check here that it can be converted. Upstream
-      // reports a failure as a 500.
-      const error = kind.conversionFault?.(next);
-      if (error !== undefined) throw bareError(error);
-      ensureNamespace(next, kind, target.namespace);
-      checkName(next, target);
-      kind.defaults?.(next, services.kinds.release, services.now());
-      return trackUpdate(services, ctx, target, current, next);
+      const next = patchExistingObject(attempt, ctx, target, current, request);
+      return trackUpdate(attempt, ctx, target, current, next);
     },
   });
+}
+
+/** Applies a JSON, merge or strategic patch to an object, and checks and defaults the result. */
+function patchExistingObject(
+  services: ReadServices,
+  ctx: RequestContext,
+  target: RequestTarget,
+  current: ApiObject,
+  request: PatchBody,
+): ApiObject {
+  const { kind } = target;
+  const { kinds } = services;
+  const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (input) =>
+    decodeInVersion(kind, kinds.findVersion(kind, input.apiVersion ?? "") ?? kind, input, kinds.release),
+  );
+
+  // The result of a strategic patch bypasses `decodeInVersion`, so check here that it can be converted. Upstream
+  // reports a failure as a 500.
+  const error = kind.conversionFault?.(next);
+  if (error !== undefined) throw bareError(error);
+  ensureNamespace(next, kind, target.namespace);
+  checkName(next, target);
+  kind.defaults?.(next, services.kinds.release, services.now());
+  return next;
 }
 
 /** Decodes a patched object, and converts it back if the patch changed its apiVersion. */
@@ -121,52 +137,73 @@ function applyPatch(
   request: PatchBody,
   decode = (input: ApiObject): Decoded => decodeValue(schema, input),
 ): ApiObject {
-  const { type, body } = request;
-  const patchStrictErrors: string[] = [...(request.strictErrors ?? [])];
-  let value: unknown;
-  if (type === "application/json-patch+json") {
-    value = applyJsonPatch(current, body, { fieldValidation: ctx.fieldValidation });
-    patchStrictErrors.push(...jsonPatchStrictErrors(tryParsePatch(body)));
-  } else if (type === "application/merge-patch+json")
-    value = applyMergePatch(current, body, { fieldValidation: ctx.fieldValidation });
-  else value = applyStrategicMergePatch(schema as BuiltInSchema, current, body);
-  if (type !== "application/json-patch+json" && body instanceof Uint8Array && ctx.fieldValidation !== "Ignore")
-    patchStrictErrors.push(...findDuplicateFields(body));
-  // Upstream's error message quotes the patched document. For a strategic patch, it quotes the patch instead.
-  const patchForMessage = (): string => {
-    if (type === "application/strategic-merge-patch+json") return goPlain(tryParsePatch(body));
-    return schema.builtIn
-      ? patchedText(value, touchedPaths(type, tryParsePatch(body)))
-      : stringify(withSortedKeys(value));
-  };
+  const { value, patchStrictErrors } = mergePatchBody(ctx, schema, current, request);
+  const patchForMessage = (): string => textForErrorMessage(schema, request, value);
   const invalidPatch = (reason: string): ApiError =>
     invalid({ group: "", kind: "" }, "", [invalidValue("patch", patchForMessage(), reason)]);
-  const isStrategic = type === "application/strategic-merge-patch+json";
+
   let decoded: Decoded;
   try {
-    // A strategic patch cannot change the object's type, even if it sets apiVersion or kind.
-    if (isStrategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
-    else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned")
+    if (request.type === "application/strategic-merge-patch+json") {
+      // A strategic patch cannot change the object's type, even if it sets apiVersion or kind.
+      decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
+    } else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned") {
       decoded = decodeForRelease(release, () => decodeWithUpstreamErrorOrder(decode, value, patchForMessage));
-    else {
-      // The patch changed the object's type. Upstream then decodes into a Go type that has none of the object's fields.
-      // They are all reported as unknown, and even the name is lost.
-      const unknownKeys = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");
-      decoded = {
-        object: { metadata: {} },
-        strictErrors: unknownKeys.sort().map((key) => `unknown field ${quote(key)}`),
-      };
+    } else {
+      decoded = decodeWithChangedType(value as object);
     }
   } catch (error) {
     if (error instanceof DecodeError) throw invalidPatch(error.message);
     throw error;
   }
+
   const errors = [...patchStrictErrors, ...decoded.strictErrors];
   if (errors.length && ctx.fieldValidation === "Strict")
     throw invalidPatch(`strict decoding error: ${errors.join(", ")}`);
   notePrunedFields(ctx, schema, decoded.strictErrors);
-  if (ctx.fieldValidation === "Warn") for (const message of errors) ctx.warn(message);
+  if (ctx.fieldValidation === "Warn") {
+    for (const message of errors) ctx.warn(message);
+  }
   return decoded.object;
+}
+
+/** Runs the patch type's merge algorithm. Also returns the strict decoding errors in the patch itself. */
+function mergePatchBody(
+  { fieldValidation }: RequestContext,
+  schema: KindSchema,
+  current: ApiObject,
+  { type, body, strictErrors = [] }: PatchBody,
+): { value: unknown; patchStrictErrors: string[] } {
+  if (type === "application/json-patch+json") {
+    const value = applyJsonPatch(current, body, { fieldValidation });
+    return { value, patchStrictErrors: [...strictErrors, ...jsonPatchStrictErrors(tryParsePatch(body))] };
+  }
+
+  const value =
+    type === "application/merge-patch+json"
+      ? applyMergePatch(current, body, { fieldValidation })
+      : applyStrategicMergePatch(schema as BuiltInSchema, current, body);
+  const duplicates = body instanceof Uint8Array && fieldValidation !== "Ignore" ? findDuplicateFields(body) : [];
+  return { value, patchStrictErrors: [...strictErrors, ...duplicates] };
+}
+
+/** Upstream's error message quotes the patched document. For a strategic patch, it quotes the patch instead. */
+function textForErrorMessage(schema: KindSchema, { type, body }: PatchBody, patched: unknown): string {
+  if (type === "application/strategic-merge-patch+json") return goPlain(tryParsePatch(body));
+  if (!schema.builtIn) return stringify(withSortedKeys(patched));
+  return patchedText(patched, touchedPaths(type, tryParsePatch(body)));
+}
+
+/**
+ * Handles a patch that changed the object's type. Upstream then decodes into a Go type that has none of the object's
+ * fields. They are all reported as unknown, and even the name is lost.
+ */
+function decodeWithChangedType(patched: object): Decoded {
+  const unknownKeys = Object.keys(patched).filter((key) => key !== "kind" && key !== "apiVersion");
+  return {
+    object: { metadata: {} },
+    strictErrors: unknownKeys.sort().map((key) => `unknown field ${quote(key)}`),
+  };
 }
 
 /**
@@ -188,7 +225,8 @@ function decodeWithUpstreamErrorOrder(
 
 function parseGvk({ apiVersion = "", kind = "" }: ApiObject): { group: string; version: string; kind: string } {
   const slash = apiVersion.indexOf("/");
-  return { group: apiVersion.slice(0, Math.max(slash, 0)), version: apiVersion.slice(slash + 1), kind };
+  const group = slash < 0 ? "" : apiVersion.slice(0, slash);
+  return { group, version: apiVersion.slice(slash + 1), kind };
 }
 
 const tryParsePatch = (body: unknown): unknown => {
@@ -199,6 +237,22 @@ const tryParsePatch = (body: unknown): unknown => {
     return undefined;
   }
 };
+
+/**
+ * Reports the strict decoding errors in an apply's body: as a single yaml.v2 error for Strict, or as one warning each
+ * for Warn.
+ */
+function reportApplyStrictErrors(ctx: RequestContext, { features }: Release, errors: readonly string[]): void {
+  if (ctx.fieldValidation === "Strict") {
+    const subject = features.EarlyPatchDecoding ? "patch" : "YAML";
+    throw badRequest(
+      `error strict decoding ${subject}: error converting YAML to JSON: yaml: unmarshal errors:\n  ${errors.join("\n  ")}`,
+    );
+  }
+  if (ctx.fieldValidation === "Warn") {
+    for (const message of errors) ctx.warn(message);
+  }
+}
 
 /** Server-side apply. Source: applyPatcher.applyPatchToCurrentObject and managedfields.FieldManager.Apply. */
 function applyServerSide(
@@ -224,14 +278,8 @@ function applyServerSide(
     ...getFieldRules(kind, subresource),
     ...createVersionConverter(services, kind),
   });
-  if (request.strictErrors?.length) {
-    // Strict reports a single yaml.v2 error, while Warn reports each line separately
-    if (ctx.fieldValidation === "Strict")
-      throw badRequest(
-        `error strict decoding ${services.kinds.release.features.EarlyPatchDecoding ? "patch" : "YAML"}: error converting YAML to JSON: yaml: unmarshal errors:\n  ${request.strictErrors.join("\n  ")}`,
-      );
-    if (ctx.fieldValidation === "Warn") for (const message of request.strictErrors) ctx.warn(message);
-  }
+  if (request.strictErrors?.length) reportApplyStrictErrors(ctx, services.kinds.release, request.strictErrors);
+
   const decoded = decodeApplied(kind, patchObject, object);
   const error = kind.conversionFault?.(decoded);
   if (error !== undefined)
@@ -245,6 +293,7 @@ function applyServerSide(
     );
   ensureNamespace(decoded, kind, target.namespace);
   checkName(decoded, target);
+
   // Skip defaulting if the apply left an existing object unchanged. This holds even if the object was converted from
   // another API version, and so lacks this version's defaults.
   if (merged || !current) kind.defaults?.(decoded, services.kinds.release, services.now());
@@ -298,20 +347,30 @@ function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): A
 function checkAppliedType(kind: Pick<Kind, "group" | "version" | "kind">, object: ApiObject): void {
   const expected = apiVersionOf(kind);
   if ((object.apiVersion ?? expected) === expected && (object.kind ?? kind.kind) === kind.kind) return;
-  // a value that is not a string counts as empty
+
+  // A value that is not a string counts as empty.
   const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? value : "");
   const apiVersion = stringOrEmpty(object.apiVersion);
   const parts = apiVersion.split("/");
   // If the apiVersion is malformed, the message omits the kind as well.
   if (parts.length > 2) throw badRequest("invalid object type: /, Kind=");
   const [group, version] = parts.length === 2 ? parts : ["", apiVersion];
-  // `/v1` is another spelling of `v1`
+  // `/v1` is another spelling of `v1`.
   if (group === kind.group && version === kind.version && object.kind === kind.kind) return;
   throw badRequest(`invalid object type: ${group}/${version}, Kind=${stringOrEmpty(object.kind)}`);
 }
 
 /** A tree of the keys that a patch descends through. */
 type TouchedPaths = { [key: string]: TouchedPaths } | undefined;
+
+/** Returns a JSON Pointer's segments except the last. In a segment, ~1 stands for "/" and ~0 for "~". */
+function parentKeysOf(pointer: unknown): string[] {
+  if (typeof pointer !== "string") return [];
+  return pointer
+    .split("/")
+    .slice(1, -1)
+    .map((segment) => segment.replaceAll("~1", "/").replaceAll("~0", "~"));
+}
 
 /**
  * Returns the tree of nested objects that a patch descends into. Upstream's patch library decodes only these objects
@@ -321,17 +380,14 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
   if (type === "application/merge-patch+json") return patch as TouchedPaths;
   const empty = (): NonNullable<TouchedPaths> => Object.create(null);
   const root = empty();
-  for (const op of Array.isArray(patch) ? patch : [])
-    for (const pointer of [op?.path, op?.from]) {
-      let node = root;
-      // Take the JSON Pointer's segments except the last. In a segment, ~1 stands for "/" and ~0 for "~".
-      const parentKeys = typeof pointer === "string" ? pointer.split("/").slice(1, -1) : [];
-      for (const escapedKey of parentKeys) {
-        const key = escapedKey.replaceAll("~1", "/").replaceAll("~0", "~");
-        node[key] ??= empty();
-        node = node[key];
-      }
+  const pointers: unknown[] = Array.isArray(patch) ? patch.flatMap((op) => [op?.path, op?.from]) : [];
+  for (const pointer of pointers) {
+    let node = root;
+    for (const key of parentKeysOf(pointer)) {
+      node[key] ??= empty();
+      node = node[key];
     }
+  }
   return root;
 }
 
@@ -344,12 +400,10 @@ function patchedText(value: unknown, touched: TouchedPaths): string {
   // sorted.
   if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortedDeep(value));
   if (!isObject(touched) || !isObject(value)) return stringify(value);
-  const fields = Object.entries(value)
-    .filter(([, value]) => value !== undefined)
-    .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0));
-  const members = fields.map(([key, value]) => {
+  const keys = Object.keys(value).filter((key) => value[key] !== undefined);
+  const members = keys.sort().map((key) => {
     const touchedBelow = Object.hasOwn(touched, key) ? touched[key] : undefined;
-    return `${stringify(key)}:${patchedText(value, touchedBelow)}`;
+    return `${stringify(key)}:${patchedText(value[key], touchedBelow)}`;
   });
   return `{${members.join(",")}}`;
 }

@@ -24,6 +24,41 @@ interface LoadPlayerOptions {
   readonly created?: (request: LoadRequest, responseBody: string) => void;
 }
 
+/** Tracks the requests in flight, and keeps the requests for one object in order. */
+class InFlightLoadRequests {
+  private readonly completions = new Set<Promise<void>>();
+  /** The completion of the last request in flight for each object. */
+  private readonly lastByObject = new Map<string, Promise<void>>();
+  private onSlotFree = (): void => {};
+
+  get isFull(): boolean {
+    return this.completions.size >= MAX_IN_FLIGHT;
+  }
+
+  /** Calls `sendRequest` after the request in flight for the same object, or else the one for its Namespace. */
+  add({ object, namespace }: LoadRequest, sendRequest: () => Promise<void>): void {
+    const predecessor = this.lastByObject.get(object) ?? this.lastByObject.get(`/api/v1/namespaces/${namespace}`);
+    const sent = predecessor ? predecessor.then(sendRequest) : sendRequest();
+    const completion: Promise<void> = sent.finally(() => {
+      this.completions.delete(completion);
+      this.onSlotFree();
+      if (this.lastByObject.get(object) === completion) this.lastByObject.delete(object);
+    });
+    this.completions.add(completion);
+    this.lastByObject.set(object, completion);
+  }
+
+  untilSlotFree(): Promise<void> {
+    return new Promise((resolve) => {
+      this.onSlotFree = resolve;
+    });
+  }
+
+  untilAllComplete(): Promise<unknown> {
+    return Promise.all(this.completions);
+  }
+}
+
 /** Sends each request at its scheduled time, with at most 50 in flight. */
 export async function play(
   requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>,
@@ -31,74 +66,70 @@ export async function play(
 ): Promise<void> {
   const { signal } = options;
   const startedAt = performance.now();
-  const inFlight = new Set<Promise<void>>();
-  // called when a request completes
-  let onSlotFree = (): void => {};
-  // the last in-flight request for each object
-  const lastByObject = new Map<string, Promise<void>>();
-  // objects that this run could not create
+  const inFlight = new InFlightLoadRequests();
+  /** The objects that this run could not create. */
   const failedCreates = new Set<string>();
   let count = 0;
   for await (const request of requests) {
-    if (++count % REQUESTS_PER_TURN === 0) await nextTurn();
+    count++;
+    if (count % REQUESTS_PER_TURN === 0) await nextTurn();
     const delayMs = request.at - (performance.now() - startedAt);
     // Do not sleep for less than the timer resolution of 1 ms.
     if (delayMs > 1) await sleep(delayMs, undefined, { signal }).catch(() => {});
-    if (!signal.aborted && inFlight.size >= MAX_IN_FLIGHT)
-      await new Promise<void>((resolve) => {
-        onSlotFree = resolve;
-      });
+    if (!signal.aborted && inFlight.isFull) await inFlight.untilSlotFree();
     if (signal.aborted) break;
+
     await options.prepare?.(request);
-    const { object, namespace } = request;
-    // Wait for the in-flight request for the same object, or else for the one for its Namespace.
-    const predecessor = lastByObject.get(object) ?? lastByObject.get(`/api/v1/namespaces/${namespace}`);
-    const completion: Promise<void> = (
-      predecessor
-        ? predecessor.then(() => send(request, options, failedCreates))
-        : send(request, options, failedCreates)
-    ).finally(() => {
-      inFlight.delete(completion);
-      onSlotFree();
-      if (lastByObject.get(object) === completion) lastByObject.delete(object);
-    });
-    inFlight.add(completion);
-    lastByObject.set(object, completion);
+    inFlight.add(request, () => sendUnlessCancelled(request, options, failedCreates));
   }
-  await Promise.all(inFlight);
+  await inFlight.untilAllComplete();
 }
 
-async function send(
+/** A failed create cancels the object's later requests, except in an audit log replay, where `follows` is undefined. */
+async function sendUnlessCancelled(
   request: LoadRequest,
-  { server, report, created }: LoadPlayerOptions,
+  options: LoadPlayerOptions,
   failedCreates: Set<string>,
 ): Promise<void> {
-  const { method, path, type, body, creates, object } = request;
+  const { method, creates, object } = request;
   if (request.follows && failedCreates.has(object)) {
     // A deletion is an object's last request, so the entry can be dropped.
     if (method === "DELETE") failedCreates.delete(object);
     return;
   }
-  // A failed create cancels the object's later requests, except in an audit log replay, where `follows` is undefined.
+
   const hasDependentRequests = creates && request.follows !== undefined;
+  const succeeded = await send(request, options);
+  if (!succeeded && hasDependentRequests) failedCreates.add(object);
+}
+
+/** Sends a request and records its outcome in the report. Returns whether the request succeeded. */
+async function send(request: LoadRequest, { server, report, created: onCreated }: LoadPlayerOptions): Promise<boolean> {
+  const { method, path, type, body, creates } = request;
   const startedAt = performance.now();
   try {
     const headers = { accept: "application/json", "user-agent": "mockube-load", ...(type && { "content-type": type }) };
     const response = await server.request(method, path, { headers, body, timeoutMs: REQUEST_TIMEOUT_MS });
     const code = response.statusCode ?? 0;
-    const needsBody = code >= 300 || (code === 201 && creates && created !== undefined);
+    const isFailure = code >= 300;
+    const hasCreatedObject = code === 201 && creates;
+
+    const needsBody = isFailure || (hasCreatedObject && onCreated !== undefined);
     const chunks: Buffer[] = [];
-    for await (const chunk of response) if (needsBody) chunks.push(chunk);
+    for await (const chunk of response) {
+      if (needsBody) chunks.push(chunk);
+    }
     const durationMs = performance.now() - startedAt;
     const text = Buffer.concat(chunks).toString();
-    report.recordResponse(request, durationMs, code >= 300 ? parseFailure(code, text) : undefined);
+
+    report.recordResponse(request, durationMs, isFailure ? parseFailure(code, text) : undefined);
     for (const warning of parseWarnings(response.headers.warning)) report.recordWarning(request, warning);
-    if (code >= 300 && hasDependentRequests) failedCreates.add(object);
-    if (code === 201 && creates) created?.(request, text);
+    if (hasCreatedObject) onCreated?.(request, text);
+    return !isFailure;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (hasDependentRequests) failedCreates.add(object);
     report.recordResponse(request, performance.now() - startedAt, [code ?? "no answer", message]);
+    return false;
   }
 }
 

@@ -14,35 +14,44 @@ export interface LoadRate {
   readonly stages: readonly LoadRamp[];
 }
 
+/**
+ * The number of requests in a stage is its average rate times its duration. An endless stage has infinitely many,
+ * unless its rate is 0.
+ */
+function countRequests(startRate: number, { seconds, target }: LoadRamp): number {
+  if (seconds === Number.POSITIVE_INFINITY) return startRate > 0 ? Number.POSITIVE_INFINITY : 0;
+  return ((startRate + target) / 2) * seconds;
+}
+
+/**
+ * Solves `index = startRate * t + acceleration * t² / 2` for t, the seconds from a stage's start to its request number
+ * `index`.
+ */
+function secondsUntilRequest(index: number, startRate: number, acceleration: number): number {
+  if (acceleration === 0) return index / startRate;
+  const rateAtRequest = Math.sqrt(Math.max(0, startRate * startRate + 2 * acceleration * index));
+  // `|| 1` avoids 0 / 0 for the first request of a ramp that starts at rate 0.
+  return (2 * index) / (startRate + rateAtRequest || 1);
+}
+
 /** Yields each request's send time in milliseconds. The last stage's rate continues indefinitely, unless it is 0. */
 export function* requestTimes({ rate, burst, stages }: LoadRate): Generator<number, void> {
+  const endlessStage: LoadRamp = { seconds: Number.POSITIVE_INFINITY, target: stages.at(-1)?.target ?? rate };
   let startRate = rate;
   let stageStart = 0;
-  // the number of requests that are due before this stage
   let requestsBeforeStage = 0;
   let sent = 0;
-  for (const { seconds, target } of [
-    ...stages,
-    { seconds: Number.POSITIVE_INFINITY, target: stages.at(-1)?.target ?? rate },
-  ]) {
-    const acceleration = (target - startRate) / seconds;
-    // The number of requests in a stage is its average rate times its duration. The final stage never ends, so it has
-    // infinitely many, unless its rate is 0.
-    let requestsInStage = ((startRate + target) / 2) * seconds;
-    if (seconds === Number.POSITIVE_INFINITY) requestsInStage = startRate > 0 ? Number.POSITIVE_INFINITY : 0;
-    for (; sent - requestsBeforeStage < requestsInStage; sent += burst) {
-      const indexInStage = sent - requestsBeforeStage;
-      // Solve `indexInStage = startRate * t + acceleration * t² / 2` for the time t.
-      // `|| 1` avoids 0 / 0 for the first request of a ramp that starts at rate 0.
-      const secondsIntoStage =
-        acceleration === 0
-          ? indexInStage / startRate
-          : (2 * indexInStage) /
-            (startRate + Math.sqrt(Math.max(0, startRate * startRate + 2 * acceleration * indexInStage)) || 1);
+  for (const stage of [...stages, endlessStage]) {
+    const acceleration = (stage.target - startRate) / stage.seconds;
+    const requestsInStage = countRequests(startRate, stage);
+    while (sent - requestsBeforeStage < requestsInStage) {
+      const secondsIntoStage = secondsUntilRequest(sent - requestsBeforeStage, startRate, acceleration);
       for (let i = 0; i < burst; i++) yield (stageStart + secondsIntoStage) * 1000;
+      sent += burst;
     }
+
     requestsBeforeStage += requestsInStage;
-    stageStart += seconds;
-    startRate = target;
+    stageStart += stage.seconds;
+    startRate = stage.target;
   }
 }

@@ -42,6 +42,21 @@ export async function* replay(
   signal: AbortSignal,
 ): AsyncGenerator<LoadRequest, void> {
   let firstEventTime: number | undefined;
+  for await (const event of readPlayableEvents(file, signal)) {
+    const time = Date.parse(event.requestReceivedTimestamp ?? "");
+    firstEventTime ??= time;
+    const request = toRequest(event, Math.max(0, time - firstEventTime) / speed);
+    if (request) {
+      counts.playable++;
+      yield request;
+    } else {
+      counts.incomplete++;
+    }
+  }
+}
+
+/** Yields the events of the writes to replay. Throws a UserError if the file is not an audit log. */
+async function* readPlayableEvents(file: string, signal: AbortSignal): AsyncGenerator<AuditEvent, void> {
   let lineNumber = 0;
   let hasText = false;
   let hasEvents = false;
@@ -53,18 +68,14 @@ export async function* replay(
     hasText = true;
     hasEvents ||= line.includes('"requestURI"');
     if (line.startsWith("{") && !WRITE.test(line)) continue;
+
     if (rawLine.length > MAX_LINE_LENGTH)
       throw new UserError(
         `${file}, line ${lineNumber}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`,
       );
     const event = parseEvent(line);
     if (!event) throw new UserError(`${file}, line ${lineNumber}: not a JSON audit event`);
-    if (!isPlayable(event)) continue;
-    const time = Date.parse(event.requestReceivedTimestamp ?? "");
-    firstEventTime ??= time;
-    const request = toRequest(event, Math.max(0, time - firstEventTime) / speed);
-    counts[request ? "playable" : "incomplete"]++;
-    if (request) yield request;
+    if (isPlayable(event)) yield event;
   }
   if (hasText && !hasEvents && !signal.aborted) throw new UserError(`${file}: this file contains no audit events`);
 }
@@ -108,6 +119,7 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
   } = objectRef;
   const isRemoval = METHODS[verb] === "DELETE";
   if (!isRemoval && (requestObject === undefined || requestObject === null)) return undefined;
+
   const isObjectCreate = verb === "create" && !subresource;
   const [urlPath] = requestURI.split("?");
   // A create is sent to the collection, so its URL lacks the object's name.
@@ -118,19 +130,26 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
     resource: subresource ? `${resource}/${subresource}` : resource,
     method: METHODS[verb],
     path: requestURI,
-    type: verb === "patch" ? patchType(event) : requestObject ? "application/json" : undefined,
-    body: requestObject
-      ? jsonText(
-          isRemoval ? deleteOptions(requestObject) : portableBody(requestObject, isObjectCreate ? name : undefined),
-        ).text
-      : undefined,
-    // Drop the `/SUBRESOURCE` suffix.
-    object: subresource ? targetPath.slice(0, -subresource.length - 1) : targetPath,
+    type: contentType(event),
+    body: requestBody(event, isObjectCreate ? name : undefined),
+    object: subresource ? targetPath.slice(0, -`/${subresource}`.length) : targetPath,
     // The audit log reports a Namespace's own name as its namespace.
     namespace: resource === "namespaces" ? undefined : namespace,
     // Count updates and patches too, because a server-side apply can create an object.
     creates: !isRemoval && !subresource,
   };
+}
+
+/** `createdName` is the name of the new object, if the request is a create. */
+function requestBody({ verb, requestObject }: AuditEvent, createdName: string | undefined): string | undefined {
+  if (!requestObject) return undefined;
+  const body = METHODS[verb] === "DELETE" ? deleteOptions(requestObject) : portableBody(requestObject, createdName);
+  return jsonText(body).text;
+}
+
+function contentType(event: AuditEvent): string | undefined {
+  if (event.verb === "patch") return patchType(event);
+  return event.requestObject ? "application/json" : undefined;
 }
 
 /** Infers the patch type, which the log omits, from the body and query parameters. */

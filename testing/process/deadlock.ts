@@ -66,10 +66,9 @@ function awaitedChildrenOf(pid: number): number[] {
   const children = childrenOf(pid);
   // Ignoring SIGINT or reading /dev/null marks a background job only if the parent does not do the same, since children
   // inherit both.
-  const foreground = children.filter(
-    (child) =>
-      ![ignoresSigint, readsDevNull].some((hasBackgroundSign) => hasBackgroundSign(child) && !hasBackgroundSign(pid)),
-  );
+  const isBackgroundJob = (child: number): boolean =>
+    (ignoresSigint(child) && !ignoresSigint(pid)) || (readsDevNull(child) && !readsDevNull(pid));
+  const foreground = children.filter((child) => !isBackgroundJob(child));
   return foreground.length > 0 ? foreground : children;
 }
 
@@ -96,11 +95,41 @@ function isConnected(pids: readonly number[], port: number): boolean {
     .map((line) => line.trim().split(/\s+/))
     .filter(([, , remote = ""]) => Number.parseInt(remote.split(":")[1], 16) === port)
     .map((fields) => `socket:[${fields[INODE_COLUMN]}]`);
-  return pids.some((pid) =>
-    tryOnProcess(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
-      sockets.includes(tryOnProcess(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),
-    ),
-  );
+  return pids.some((pid) => hasOpenSocket(pid, sockets));
+}
+
+function hasOpenSocket(pid: number, sockets: readonly string[]): boolean {
+  const descriptors = tryOnProcess(() => readdirSync(`/proc/${pid}/fd`)) ?? [];
+  return descriptors.some((fd) => {
+    const target = tryOnProcess(() => readlinkSync(`/proc/${pid}/fd/${fd}`));
+    return target !== undefined && sockets.includes(target);
+  });
+}
+
+/** Checks a test's heartbeat until the test ends, and terminates any command that deadlocks with the test's cluster. */
+function monitorTest(
+  thread: string,
+  { port, heartbeats, terminated }: DeadlockWatch,
+  getBackground: () => BackgroundCommands,
+): void {
+  let lastBeats = 0;
+  let missedChecks = 0;
+  const timer = setInterval(() => {
+    const beats = Atomics.load(heartbeats, 0);
+    if (beats < 0) return clearInterval(timer);
+
+    // Count a missed heartbeat only if the thread is asleep. A thread that is busy or waiting for a CPU is not
+    // deadlocked.
+    missedChecks = beats === lastBeats && isSleeping(thread) ? missedChecks + 1 : 0;
+    lastBeats = beats;
+    if (missedChecks < MAX_MISSED_CHECKS) return;
+
+    const commandPid = findSynchronousCommand(thread, getBackground());
+    if (commandPid === undefined || !isConnected(processTree(commandPid, awaitedChildrenOf), port)) return;
+    Atomics.add(terminated, 0, 1);
+    for (const pid of processTree(commandPid, childrenOf)) tryOnProcess(() => process.kill(pid, "SIGTERM"));
+    missedChecks = 0;
+  }, CHECK_INTERVAL_MS);
 }
 
 /**
@@ -110,26 +139,7 @@ function isConnected(pids: readonly number[], port: number): boolean {
 export function watchForDeadlocks(thread: string, tests: MessagePort): void {
   let background: BackgroundCommands = { pids: [], isSpawning: false };
   tests.on("message", (message: DeadlockWatch | BackgroundCommands) => {
-    if ("pids" in message) {
-      background = message;
-      return;
-    }
-    const { port, heartbeats, terminated } = message;
-    let lastBeats = 0;
-    let missedChecks = 0;
-    const timer = setInterval(() => {
-      const beats = Atomics.load(heartbeats, 0);
-      if (beats < 0) return clearInterval(timer);
-      // Count a missed heartbeat only if the thread is asleep. A thread that is busy or waiting for a CPU is not
-      // deadlocked.
-      missedChecks = beats === lastBeats && isSleeping(thread) ? missedChecks + 1 : 0;
-      lastBeats = beats;
-      if (missedChecks < MAX_MISSED_CHECKS) return;
-      const commandPid = findSynchronousCommand(thread, background);
-      if (commandPid === undefined || !isConnected(processTree(commandPid, awaitedChildrenOf), port)) return;
-      Atomics.add(terminated, 0, 1);
-      for (const pid of processTree(commandPid, childrenOf)) tryOnProcess(() => process.kill(pid, "SIGTERM"));
-      missedChecks = 0;
-    }, CHECK_INTERVAL_MS);
+    if ("pids" in message) background = message;
+    else monitorTest(thread, message, () => background);
   });
 }

@@ -34,6 +34,7 @@ const baseClusters = {
   inWorkerThread: createBaseClusterCache(startClusterInThread),
 };
 
+/** Tracks the clusters that `beforeAll` hooks have modified, from which the tests of a suite are forked. */
 const layers = createHookLayers({ cluster: baseClusters.inTestThread, threadCluster: baseClusters.inWorkerThread });
 
 interface WorkerFixtures extends ClusterFixtures {
@@ -41,6 +42,13 @@ interface WorkerFixtures extends ClusterFixtures {
   clusterOrigins: typeof baseClusters;
   /** Hides the user's kubeconfig. It is file-scoped, because other files in the same worker may not use mockube. */
   clusterFile: undefined;
+}
+
+/** Fails the test without throwing, because after an exception Vitest would skip the teardown of other fixtures. */
+function recordFailure({ result }: TestContext["task"], { name, message, stack }: Error): void {
+  if (!result) return;
+  result.state = "fail";
+  result.errors = [...(result.errors ?? []), { name, message, stack }];
 }
 
 /**
@@ -58,23 +66,22 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
   const cluster = (await baseCluster.fork()) as ClusterFixtures[Name];
   const popKubeconfig = pushKubeconfig(cluster.kubeconfigFile, task);
   const reporter = createFailureReporter(cluster, THREAD_ADVICE);
+
   await use(cluster);
+
   popKubeconfig();
   // A command that mockube terminated must fail the test, so turn off `test.fails`, which would invert that result.
   const terminationInFailsTest = task.fails ? reporter.takeTermination() : undefined;
   if (terminationInFailsTest) Reflect.set(task, "fails", false);
   if (task.result?.state === "fail") await explainFailure(task.result.errors?.at(-1), reporter);
+
   reporter.stop();
   await cluster.stop();
   // Release the cluster. Vitest keeps all fixtures until the file ends, and a thousand clusters would take a gigabyte.
   Reflect.deleteProperty(task.context, name);
+
   const termination = terminationInFailsTest ?? reporter.takeTermination();
-  // Record the error instead of throwing it, because Vitest would skip the teardown of other fixtures.
-  if (termination && task.result) {
-    const { name: errorName, message, stack } = termination;
-    task.result.state = "fail";
-    task.result.errors = [...(task.result.errors ?? []), { name: errorName, message, stack }];
-  }
+  if (termination) recordFailure(task, termination);
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: Vitest's own types have a shape for each way to call it
@@ -84,8 +91,11 @@ type UntypedVitest = Record<"extend" | "beforeAll", (...args: any[]) => any>;
  * Returns the `clusterOptions` fixture from the arguments of `extend("clusterOptions", …, value)`, `extend({
  * clusterOptions: value })` or `extend({ clusterOptions: [value, settings] })`.
  */
-const extractClusterOptions = ([fixtures, ...rest]: readonly unknown[]): unknown =>
-  fixtures === "clusterOptions" ? rest.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
+function extractClusterOptions([fixtures, ...rest]: readonly unknown[]): unknown {
+  if (fixtures === "clusterOptions") return rest.at(-1);
+  const fixture: unknown = (fixtures as Partial<ClusterFixtures>).clusterOptions;
+  return Array.isArray(fixture) ? fixture[0] : fixture;
+}
 
 /** Before Vitest 4.1, a fixture keeps the dependencies that it was defined with, even if `extend` replaces them. */
 const BINDS_DEPENDENCIES_EARLY = !("override" in base);

@@ -5,65 +5,96 @@ import { buildIngressModels } from "./ingresses.js";
 import { buildPolicyModels } from "./policies.js";
 import { buildServiceModels } from "./services.js";
 import { buildVolumesModel } from "./volumes.js";
-import { buildWorkloadModels } from "./workloads.js";
+import { buildWorkloadModels, type WorkloadModel } from "./workloads.js";
+
+/** The keys of objects that are all related to each other. */
+type RelatedGroup = readonly string[];
 
 const anyNamespace = (): boolean => true;
 
 /** For each Service that an Ingress routes to, returns the Service's key followed by the keys of its Ingresses. */
 function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly string[]> {
   const routingKeysByService = new Map<string, string[]>();
-  for (const { key, routes } of buildIngressModels(snapshot, anyNamespace))
-    for (const { to } of routes) if (to) routingKeysByService.set(to, [...(routingKeysByService.get(to) ?? [to]), key]);
+  for (const { key: ingressKey, routes } of buildIngressModels(snapshot, anyNamespace)) {
+    for (const { to: serviceKey } of routes) {
+      if (!serviceKey) continue;
+      const routingKeys = routingKeysByService.get(serviceKey) ?? [serviceKey];
+      routingKeysByService.set(serviceKey, [...routingKeys, ingressKey]);
+    }
+  }
   return routingKeysByService;
 }
 
 /**
- * Yields groups of keys whose objects are all related to each other. There is one group per pod, and further groups
- * cover objects that have no pods.
+ * Builds a group for each NetworkPolicy and Service. `keysByPod` holds the keys of the NetworkPolicies, Services and
+ * Ingresses that control the traffic to each pod.
  */
-function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> {
+function findRouting(snapshot: ClusterSnapshot): { groups: RelatedGroup[]; keysByPod: Map<string, RelatedGroup> } {
   const routingKeysByService = ingressesByService(snapshot);
-  // For each pod, the keys of the NetworkPolicies, Services and Ingresses that control traffic to it.
-  const routingKeysByPod = new Map<string, string[]>();
+  const groups: RelatedGroup[] = [];
+  const keysByPod = new Map<string, RelatedGroup>();
+  const addToPod = (podKey: string, keys: RelatedGroup): void => {
+    keysByPod.set(podKey, [...(keysByPod.get(podKey) ?? []), ...keys]);
+  };
+
   for (const { key, pods, allowed } of buildPolicyModels(snapshot, anyNamespace)) {
-    yield [key, ...allowed];
-    for (const pod of pods) routingKeysByPod.set(pod, [...(routingKeysByPod.get(pod) ?? []), key]);
+    groups.push([key, ...allowed]);
+    for (const podKey of pods) addToPod(podKey, [key]);
   }
   for (const { key, endpoints } of buildServiceModels(snapshot, anyNamespace)) {
     const routingKeys = routingKeysByService.get(key) ?? [key];
-    yield routingKeys;
-    for (const pod of endpoints)
-      routingKeysByPod.set(pod.key, [...(routingKeysByPod.get(pod.key) ?? []), ...routingKeys]);
+    groups.push(routingKeys);
+    for (const pod of endpoints) addToPod(pod.key, routingKeys);
   }
+  return { groups, keysByPod };
+}
 
-  const storageByClaim = new Map<string, readonly string[]>();
+/** Builds a group for each claim with its volume, and for each unbound volume. */
+function findStorage(snapshot: ClusterSnapshot): { groups: RelatedGroup[]; groupByClaim: Map<string, RelatedGroup> } {
   const { claims, unbound } = buildVolumesModel(snapshot, anyNamespace);
+  const groupByClaim = new Map<string, RelatedGroup>();
   for (const { key, claim } of claims) {
-    const storage = claim.volume ? [key, keyOf("PersistentVolume", "", claim.volume)] : [key];
-    storageByClaim.set(key, storage);
-    yield storage;
+    groupByClaim.set(key, claim.volume ? [key, keyOf("PersistentVolume", "", claim.volume)] : [key]);
   }
-  for (const { key, volume } of unbound) yield volume.claim ? [key, volume.claim] : [key];
+  const unboundGroups = unbound.map(({ key, volume }) => (volume.claim ? [key, volume.claim] : [key]));
+  return { groups: [...groupByClaim.values(), ...unboundGroups], groupByClaim };
+}
 
-  for (const { key, namespace, name, slots, retainedClaims } of buildWorkloadModels(snapshot, anyNamespace)) {
-    const storageOf = (claim: { readonly name: string }): readonly string[] => {
-      const claimKey = keyOf("PersistentVolumeClaim", namespace, claim.name);
-      return storageByClaim.get(claimKey) ?? [claimKey];
-    };
-    // Standalone pods are in an unnamed group, which has no workload.
-    const workloadKeys = name === "" ? [] : [key];
-    yield workloadKeys;
-    for (const claim of retainedClaims) yield [...workloadKeys, ...storageOf(claim)];
-    for (const { key: podKey, pod, claims: podClaims } of slots) {
-      const ownerAndNode = [...(pod?.owner ? [pod.owner] : []), ...(pod?.node ? [keyOf("Node", "", pod.node)] : [])];
-      yield [
-        ...workloadKeys,
-        podKey,
-        ...ownerAndNode,
-        ...podClaims.flatMap(storageOf),
-        ...(routingKeysByPod.get(podKey) ?? []),
-      ];
-    }
+/** Yields a group for the workload itself, for each of its retained claims, and for each of its pods. */
+function* workloadGroups(
+  { key, namespace, name, slots, retainedClaims }: WorkloadModel,
+  routingKeysByPod: ReadonlyMap<string, RelatedGroup>,
+  storageByClaim: ReadonlyMap<string, RelatedGroup>,
+): Iterable<RelatedGroup> {
+  const storageOf = (claim: { readonly name: string }): readonly string[] => {
+    const claimKey = keyOf("PersistentVolumeClaim", namespace, claim.name);
+    return storageByClaim.get(claimKey) ?? [claimKey];
+  };
+
+  // Standalone pods are in an unnamed group, which has no workload.
+  const workloadKeys = name === "" ? [] : [key];
+  yield workloadKeys;
+  for (const claim of retainedClaims) yield [...workloadKeys, ...storageOf(claim)];
+  for (const { key: podKey, pod, claims: podClaims } of slots) {
+    const ownerAndNode = [...(pod?.owner ? [pod.owner] : []), ...(pod?.node ? [keyOf("Node", "", pod.node)] : [])];
+    yield [
+      ...workloadKeys,
+      podKey,
+      ...ownerAndNode,
+      ...podClaims.flatMap(storageOf),
+      ...(routingKeysByPod.get(podKey) ?? []),
+    ];
+  }
+}
+
+/** Yields one group per pod, and further groups that cover objects without pods. */
+function* relatedGroups(snapshot: ClusterSnapshot): Iterable<RelatedGroup> {
+  const routing = findRouting(snapshot);
+  const storage = findStorage(snapshot);
+  yield* routing.groups;
+  yield* storage.groups;
+  for (const workload of buildWorkloadModels(snapshot, anyNamespace)) {
+    yield* workloadGroups(workload, routing.keysByPod, storage.groupByClaim);
   }
 }
 
@@ -75,14 +106,16 @@ export const relatedTo = (snapshot: ClusterSnapshot, key: string): ReadonlySet<s
 
 /** Like `relatedTo`, for repeated lookups in one snapshot, which is scanned only once. */
 export function relatedFinder(snapshot: ClusterSnapshot): (key: string) => ReadonlySet<string> {
-  let groups: readonly (readonly string[])[] | undefined;
+  let groups: readonly RelatedGroup[] | undefined;
   return (key) => {
     groups ??= [...relatedGroups(snapshot)];
     const kindPrefix = key.slice(0, key.indexOf("/") + 1);
     const relatedKeys = new Set<string>();
     for (const group of groups) {
       if (!group.includes(key)) continue;
-      for (const other of group) if (other === key || !other.startsWith(kindPrefix)) relatedKeys.add(other);
+      for (const other of group) {
+        if (other === key || !other.startsWith(kindPrefix)) relatedKeys.add(other);
+      }
     }
     return relatedKeys;
   };

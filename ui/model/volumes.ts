@@ -2,6 +2,10 @@
 import type { ClusterSnapshot } from "../history/history.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../history/summary.js";
 
+/**
+ * The state of a claim: `leaving` while it is being deleted, or `waitsForPod` if its StorageClass binds it only when a
+ * pod uses it.
+ */
 type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
 /**
  * The state of an unbound volume: `kept` after its claim was deleted, `reserved` for a named claim, or `leaving` while
@@ -59,25 +63,34 @@ function unboundVolumeCondition({ deleting, status, claim }: VolumeSummary): Vol
   return "kept";
 }
 
-export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): VolumesModel {
+/** Maps the key of each claim to the keys of the pods that use it. */
+function indexPodsByClaim(snapshot: ClusterSnapshot): Map<string, string[]> {
   const podsByClaim = new Map<string, string[]>();
+  for (const [key, object] of snapshot) {
+    if (object.kind !== "Pod") continue;
+    for (const name of object.claims) {
+      const claim = keyOf("PersistentVolumeClaim", object.namespace, name);
+      const claimUsers = podsByClaim.get(claim) ?? [];
+      podsByClaim.set(claim, claimUsers);
+      claimUsers.push(key);
+    }
+  }
+  return podsByClaim;
+}
+
+export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): VolumesModel {
   const claims: [string, ClaimSummary][] = [];
   const volumes: [string, VolumeSummary][] = [];
   const boundVolumes = new Set<string>();
   for (const [key, object] of snapshot) {
-    if (object.kind === "Pod")
-      for (const name of object.claims) {
-        const claim = keyOf("PersistentVolumeClaim", object.namespace, name);
-        const claimUsers = podsByClaim.get(claim) ?? [];
-        podsByClaim.set(claim, claimUsers);
-        claimUsers.push(key);
-      }
-    else if (object.kind === "PersistentVolume") volumes.push([key, object]);
+    if (object.kind === "PersistentVolume") volumes.push([key, object]);
     else if (object.kind === "PersistentVolumeClaim") {
       if (object.volume) boundVolumes.add(object.volume);
       if (isShown(object.namespace)) claims.push([key, object]);
     }
   }
+
+  const podsByClaim = indexPodsByClaim(snapshot);
   const claimModels = claims.map(([key, claim]): ClaimModel => {
     const pods = sortNaturally(podsByClaim.get(key) ?? [], (pod) => pod);
     return { key, claim, condition: claimCondition(snapshot, claim, pods), pods };

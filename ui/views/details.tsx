@@ -1,6 +1,7 @@
 import { Fragment } from "preact";
 import { useContext } from "preact/hooks";
 import type { Actions } from "../actions.js";
+import type { ClusterSnapshot } from "../history/history.js";
 import { type ObjectSummary, parseSummaryKey } from "../history/summary.js";
 import { displayStateOf } from "../model/pods.js";
 import { groupByRelation } from "../model/relations.js";
@@ -30,6 +31,18 @@ const MAX_EVENTS = 30;
 
 const SHORT_KINDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "PVC", PersistentVolume: "PV" };
 
+function RelatedChip({ objectKey, snapshot }: { readonly objectKey: string; readonly snapshot: ClusterSnapshot }) {
+  const { kind, name } = parseSummaryKey(objectKey);
+  return (
+    <li>
+      <ObjectButton objectKey={objectKey} title={name}>
+        <ShortName of={objectKey} snapshot={snapshot} />
+      </ObjectButton>{" "}
+      <small>{SHORT_KINDS[kind] ?? kind}</small>
+    </li>
+  );
+}
+
 /**
  * Lists the objects related to the selected one. The cluster view also highlights them, but users of screen readers or
  * phones cannot see that.
@@ -50,12 +63,7 @@ function RelatedObjects({ objectKey, state }: { readonly objectKey: string; read
             <dd>
               <List class="chips">
                 {keys.slice(0, MAX_RELATED).map((key) => (
-                  <li key={key}>
-                    <ObjectButton objectKey={key} title={parseSummaryKey(key).name}>
-                      <ShortName of={key} snapshot={snapshot} />
-                    </ObjectButton>{" "}
-                    <small>{SHORT_KINDS[parseSummaryKey(key).kind] ?? parseSummaryKey(key).kind}</small>
-                  </li>
+                  <RelatedChip key={key} objectKey={key} snapshot={snapshot} />
                 ))}
               </List>
               {keys.length > MAX_RELATED && <span class="empty">{texts.more(keys.length - MAX_RELATED)}</span>}
@@ -76,7 +84,7 @@ function ReadyCount({ of: object, texts }: { readonly of: ObjectSummary; readonl
 
 /** Renders the details of the selected object. */
 export function Details({
-  of: { key, gone, why, isSettled, findings, skipped, yaml, containers },
+  of: { key, gone: goneMessage, why, isSettled, findings, skipped, yaml, containers },
   state,
   actions,
 }: DetailsProps) {
@@ -102,7 +110,7 @@ export function Details({
         <CopyName key={key} name={name} texts={texts} />{" "}
         <small>{namespace && namespace !== "default" ? `${kind} · ${namespace}` : kind}</small>
       </h2>
-      {gone && <p class="empty">{gone}</p>}
+      {goneMessage && <p class="empty">{goneMessage}</p>}
       {object?.kind === "Pod" && <PodFacts of={object} containers={containers} snapshot={history.now} texts={texts} />}
       {object?.kind === "Service" && <ServiceFacts of={object} snapshot={history.now} texts={texts} />}
       {isSettled && object && <ReadyCount of={object} texts={texts} />}
@@ -138,7 +146,7 @@ export function Details({
             {texts.yaml}
             {nowLabel}
           </h3>
-          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
+          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be reachable by keyboard */}
           <pre class="yaml" tabIndex={0}>
             {yaml}
           </pre>

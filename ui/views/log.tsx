@@ -10,18 +10,22 @@ interface LogProps {
   readonly follow: Actions["followLog"];
 }
 
+/** A scroll position this close to the bottom counts as the end of the log. */
+const END_TOLERANCE_PX = 20;
+
 /** Scrolls to the end, and pads the bottom so that the first visible line is not cut off. */
 function scrollToEnd(log: HTMLElement): void {
   log.style.paddingBottom = "";
   const maxScrollTop = log.scrollHeight - log.clientHeight;
+
   // Walk backwards to the first line that is fully visible when scrolled to the end.
   let firstVisibleLine = log.lastElementChild as HTMLElement | null;
-  for (
-    let line = firstVisibleLine;
-    line && line.offsetTop >= maxScrollTop;
-    line = line.previousElementSibling as HTMLElement | null
-  )
+  let line = firstVisibleLine;
+  while (line && line.offsetTop >= maxScrollTop) {
     firstVisibleLine = line;
+    line = line.previousElementSibling as HTMLElement | null;
+  }
+
   if (firstVisibleLine && maxScrollTop > 0)
     log.style.paddingBottom = `${Math.max(0, firstVisibleLine.offsetTop - maxScrollTop)}px`;
   log.scrollTop = log.scrollHeight;
@@ -34,6 +38,7 @@ export function Log({ podKey, pod: { containers, status, restarts }, texts, foll
   const container = chosenContainer ?? containers?.[0];
   const element = useRef<HTMLPreElement>(null);
   const isAtEnd = useRef(true);
+
   // A log ends with its container, so reconnect when the status or the restart count changes.
   useEffect(
     () => follow({ pod: podKey, container, onLines: (newLines) => setLines([...newLines]) }),
@@ -45,9 +50,9 @@ export function Log({ podKey, pod: { containers, status, restarts }, texts, foll
   }, [lines]);
   const updateIsAtEnd = (): void => {
     const { scrollTop = 0, clientHeight = 0, scrollHeight = 0 } = element.current ?? {};
-    // Within 20 pixels of the bottom counts as the end.
-    isAtEnd.current = scrollTop + clientHeight > scrollHeight - 20;
+    isAtEnd.current = scrollTop + clientHeight > scrollHeight - END_TOLERANCE_PX;
   };
+
   return (
     <>
       <div class="choice">

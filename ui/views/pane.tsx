@@ -11,9 +11,9 @@ const PANES = {
 
 /** The keys that shrink and grow a pane. They move the separator in the direction of the arrow. */
 const ARROWS = {
-  left: ["ArrowLeft", "ArrowRight"],
-  right: ["ArrowRight", "ArrowLeft"],
-  bottom: ["ArrowDown", "ArrowUp"],
+  left: { shrink: "ArrowLeft", grow: "ArrowRight" },
+  right: { shrink: "ArrowRight", grow: "ArrowLeft" },
+  bottom: { shrink: "ArrowDown", grow: "ArrowUp" },
 } as const;
 const KEY_STEP_PERCENT = 3;
 
@@ -32,29 +32,35 @@ export function Pane({ name, label, children }: PaneProps) {
   const clamp = (percent: number): number => Math.min(Math.max(Math.round(percent * 10) / 10, min), max);
   const [size, setSize] = useState(() => clamp(Number(loadChoice("localStorage", id)) || initial));
   /** The pointer's position and the size when the drag began. */
-  const dragStart = useRef({ from: 0, size });
+  const dragStart = useRef({ position: 0, size });
+
   function resize(percent: number): void {
     setSize(clamp(percent));
     saveChoice("localStorage", id, clamp(percent));
   }
+
   /** Returns the pointer's position as a percentage of the parent, measured in the direction that the pane grows. */
   function positionOf({ currentTarget, clientX, clientY }: TargetedPointerEvent<HTMLElement>): number {
     const { width, height } = (currentTarget.parentElement as HTMLElement).getBoundingClientRect();
-    return 100 * { left: clientX / width, right: -clientX / width, bottom: -clientY / height }[edge];
+    const fractionByEdge = { left: clientX / width, right: -clientX / width, bottom: -clientY / height };
+    return 100 * fractionByEdge[edge];
   }
+
   function onKeyDown(event: KeyboardEvent): void {
-    const [shrink, grow] = ARROWS[edge];
-    const newSize = {
+    const { shrink, grow } = ARROWS[edge];
+    const sizeByKey: Record<string, number | undefined> = {
       [shrink]: size - KEY_STEP_PERCENT,
       [grow]: size + KEY_STEP_PERCENT,
       Home: min,
       End: max,
       Enter: initial,
-    }[event.key];
+    };
+    const newSize = sizeByKey[event.key];
     if (newSize === undefined) return;
     event.preventDefault();
     resize(newSize);
   }
+
   const separator = (
     // biome-ignore lint/a11y/useSemanticElements: an <hr> is not interactive
     <div
@@ -71,11 +77,11 @@ export function Pane({ name, label, children }: PaneProps) {
       onDblClick={() => resize(initial)}
       onPointerDown={(event) => {
         event.currentTarget.setPointerCapture(event.pointerId);
-        dragStart.current = { from: positionOf(event), size };
+        dragStart.current = { position: positionOf(event), size };
       }}
       onPointerMove={(event) => {
         if (event.currentTarget.hasPointerCapture(event.pointerId))
-          resize(dragStart.current.size + positionOf(event) - dragStart.current.from);
+          resize(dragStart.current.size + positionOf(event) - dragStart.current.position);
       }}
     />
   );

@@ -27,39 +27,52 @@ interface TimeProps {
   readonly actions: Actions;
 }
 
+function PlayButton({ state: { texts, isPlaying }, actions }: TimeProps) {
+  const label = isPlaying ? texts.pause : texts.play;
+  return (
+    <button
+      type="button"
+      class="play"
+      aria-label={label}
+      title={label}
+      onClick={isPlaying ? actions.pause : actions.play}
+    >
+      <svg viewBox="0 0 10 10" aria-hidden="true">
+        <path d={isPlaying ? PAUSE_ICON_PATH : PLAY_ICON_PATH} />
+      </svg>
+    </button>
+  );
+}
+
+/** Returns the index of the first stop at or after `moment`. The position after the last stop is the live view. */
+function sliderPosition(stops: readonly number[], moment: number | undefined): number {
+  if (moment === undefined) return stops.length;
+  const stopIndex = stops.findIndex((stop) => stop >= moment);
+  return stopIndex < 0 ? stops.length : stopIndex;
+}
+
 /**
  * Renders a slider with a step for each change, so that the arrow keys move between changes. The last step is the live
  * view.
  */
 export function TimeLine({ state, actions }: TimeProps) {
-  const { texts, history, moment, isLive, isPlaying } = state;
+  const { texts, history, moment, isLive } = state;
   const stops = timelineStops(history, namespaceFilter(state));
-  const stopIndex = moment === undefined ? -1 : stops.findIndex((stop) => stop >= moment);
-  // The position after the last stop is the live view.
-  const position = stopIndex < 0 ? stops.length : stopIndex;
+  const position = sliderPosition(stops, moment);
   const failures = findFailures(history, stops, namespaceFilter(state));
   const failed = failures.get(position);
   const time = moment === undefined ? texts.live : clockTime(moment);
+
   const goToPosition = (chosen: number): void => actions.goTo(stops[chosen]);
   // Returns to the live view. The button then disappears, so move the focus to the slider.
   const returnToLive = (event: TargetedMouseEvent<HTMLButtonElement>): void => {
     event.currentTarget.closest(".time")?.querySelector("input")?.focus();
     actions.goTo(undefined);
   };
-  const playButtonLabel = isPlaying ? texts.pause : texts.play;
+
   return (
     <>
-      <button
-        type="button"
-        class="play"
-        aria-label={playButtonLabel}
-        title={playButtonLabel}
-        onClick={isPlaying ? actions.pause : actions.play}
-      >
-        <svg viewBox="0 0 10 10" aria-hidden="true">
-          <path d={isPlaying ? PAUSE_ICON_PATH : PLAY_ICON_PATH} />
-        </svg>
-      </button>
+      <PlayButton state={state} actions={actions} />
       <div class={moment === undefined ? "time" : "time past"}>
         <div class="slider">
           <input
@@ -110,10 +123,9 @@ function formatChange(change: ChangeDescription, texts: Texts): string {
 /** Scrolls the changed object into view during playback. */
 function useScrollIntoView(key: string | undefined, isPlaying: boolean): void {
   useEffect(() => {
-    if (isPlaying && key)
-      document
-        .querySelector(`.map [data-choose="${CSS.escape(key)}"]`)
-        ?.scrollIntoView({ block: "nearest", behavior: "smooth" });
+    if (!isPlaying || !key) return;
+    const element = document.querySelector(`.map [data-choose="${CSS.escape(key)}"]`);
+    element?.scrollIntoView({ block: "nearest", behavior: "smooth" });
   }, [key, isPlaying]);
 }
 
@@ -125,7 +137,9 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
   const previousStop = stops.findLast((stop) => stop < moment);
   const from = previousStop ?? history.startTime;
   const { changes, events } = summarizeChanges(history, { from, moment, isShown });
+  const eventsWarningsFirst = events.toSorted((a, b) => Number(b.warning ?? false) - Number(a.warning ?? false));
   useScrollIntoView(changes[0]?.key, isPlaying);
+
   return (
     <div class="story">
       <div class="steps">
@@ -166,13 +180,11 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
             {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {formatChange(change, texts)}
           </ObjectButton>
         ))}
-        {events
-          .toSorted((a, b) => Number(b.warning ?? false) - Number(a.warning ?? false))
-          .map(({ name, about, reason, message, warning }) => (
-            <span key={name} lang="en" class={warning ? "warning" : undefined} title={parseSummaryKey(about).name}>
-              <strong>{reason}</strong> {message}
-            </span>
-          ))}
+        {eventsWarningsFirst.map(({ name, about, reason, message, warning }) => (
+          <span key={name} lang="en" class={warning ? "warning" : undefined} title={parseSummaryKey(about).name}>
+            <strong>{reason}</strong> {message}
+          </span>
+        ))}
       </p>
     </div>
   );

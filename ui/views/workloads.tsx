@@ -22,8 +22,11 @@ interface WorkloadProps {
   readonly workload: WorkloadModel;
   readonly state: PageState;
   readonly model: ViewModel;
+  /** A workload with more pods than this does not show them as cards. */
   readonly maxCards: number;
+  /** The number of pods of all workloads in the view. */
   readonly podsInView: number;
+  /** What each waiting object is waiting for, by its key. */
   readonly waitReasons: ReadonlyMap<string, ShownReason>;
 }
 
@@ -34,7 +37,8 @@ function Title({
 }: Pick<WorkloadProps, "workload" | "state"> & { readonly countClass: string }) {
   const { texts } = state;
   const shownNamespace = namespaceShown(state, namespace);
-  if (name === "") return <h3>{[texts.loosePods, shownNamespace].filter(Boolean).join(" · ")}</h3>;
+  const isStandalonePods = name === "";
+  if (isStandalonePods) return <h3>{[texts.loosePods, shownNamespace].filter(Boolean).join(" · ")}</h3>;
   return (
     <h3>
       <Icon of={kind} /> <ObjectButton objectKey={key}>{name}</ObjectButton>{" "}
@@ -48,6 +52,12 @@ function Title({
   );
 }
 
+/** Chooses the CSS class that highlights a workload's ready count. */
+function readyCountClass(isFault: boolean, isIncomplete: boolean): string {
+  if (isFault) return "lost";
+  return isIncomplete ? "lacks" : "";
+}
+
 function Workload({ workload, state, model, maxCards, podsInView, waitReasons }: WorkloadProps) {
   const { kind, slots, wanted, ready, retainedClaims } = workload;
   const { texts } = state;
@@ -56,7 +66,7 @@ function Workload({ workload, state, model, maxCards, podsInView, waitReasons }:
   const isIncomplete = reasons.length > 0 || (wanted !== undefined && ready < wanted);
   return (
     <section class={`group ${kind}`}>
-      <Title workload={workload} state={state} countClass={isFault ? "lost" : isIncomplete ? "lacks" : ""} />
+      <Title workload={workload} state={state} countClass={readyCountClass(isFault, isIncomplete)} />
       {reasons.map(({ text, isOld }) => (
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}

@@ -37,29 +37,33 @@ function groupVersion(apiVersion: string): readonly [group: string, version: str
   return parts.length === 2 ? [parts[0], parts[1]] : undefined;
 }
 
+function validateApiVersion(apiVersion: string, path: string): FieldError[] {
+  if (apiVersion === "") return [required(path)];
+  const parsed = groupVersion(apiVersion);
+  if (!parsed) return [invalid(path, apiVersion, `unexpected GroupVersion string: ${apiVersion}`)];
+
+  const [group, version] = parsed;
+  const errors: FieldError[] = [];
+  const groupErrors = group === "" ? [] : isDNS1123Subdomain(group);
+  if (groupErrors.length > 0) errors.push(invalid(path, group, groupErrors.join(",")));
+
+  if (version === "") return [...errors, invalid(path, apiVersion, "version must be specified")];
+  const versionErrors = isDNS1035Label(version);
+  if (versionErrors.length > 0) errors.push(invalid(path, version, versionErrors.join(",")));
+  return errors;
+}
+
+function validateKindName(kind: string, path: string): FieldError[] {
+  if (kind === "") return [required(path)];
+  const kindErrors = isDNS1035Label(kind.toLowerCase());
+  if (kindErrors.length === 0) return [];
+  return [invalid(path, kind, `may have mixed case, but should otherwise match: ${kindErrors.join(",")}`)];
+}
+
 export function validateParamKind(paramKind: ParamKind | null | undefined, path: string): FieldError[] {
   if (!paramKind) return [];
   const { apiVersion = "", kind = "" } = paramKind;
-  const errors: FieldError[] = [];
-  const parsed = groupVersion(apiVersion);
-  if (apiVersion === "") errors.push(required(`${path}.apiVersion`));
-  else if (!parsed)
-    errors.push(invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
-  else {
-    const [group, version] = parsed;
-    const groupErrors = group === "" ? [] : isDNS1123Subdomain(group);
-    if (groupErrors.length > 0) errors.push(invalid(`${path}.apiVersion`, group, groupErrors.join(",")));
-    const versionErrors = version === "" ? [] : isDNS1035Label(version);
-    if (version === "") errors.push(invalid(`${path}.apiVersion`, apiVersion, "version must be specified"));
-    else if (versionErrors.length > 0) errors.push(invalid(`${path}.apiVersion`, version, versionErrors.join(",")));
-  }
-  const kindErrors = kind === "" ? [] : isDNS1035Label(kind.toLowerCase());
-  if (kind === "") errors.push(required(`${path}.kind`));
-  else if (kindErrors.length > 0)
-    errors.push(
-      invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindErrors.join(",")}`),
-    );
-  return errors;
+  return [...validateApiVersion(apiVersion, `${path}.apiVersion`), ...validateKindName(kind, `${path}.kind`)];
 }
 
 const RESERVED = new Set(
@@ -74,6 +78,7 @@ const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(
  * use all variables.
  */
 export class PolicyCompiler {
+  /** The types of the variables that have been validated so far. */
   private readonly variables: Map<string, Type> | undefined;
 
   /** `hasVariables` is true if the expressions may refer to `variables`. */
@@ -106,6 +111,7 @@ export class PolicyCompiler {
     return expressionErrors(this.environment(overrides), expression, expectedTypes, path, badValue);
   }
 
+  /** Validates the variables in order, and makes each one available to the expressions that are compiled later. */
   validateVariables(variables: readonly Variable[] | null | undefined, path: string): FieldError[] {
     return (variables ?? []).flatMap((variable, i) => {
       const itemPath = `${path}[${i}]`;
@@ -115,6 +121,7 @@ export class PolicyCompiler {
       else if (!isIdentifier(name)) errors.push(invalid(`${itemPath}.name`, name, "must be a valid CEL identifier"));
       if (expression.trim() === "")
         return [...errors, required(`${itemPath}.expression`, "expression is not specified")];
+
       const environment = this.environment({});
       const result = environment.compile(expression);
       errors.push(...expressionErrors(environment, expression, [], `${itemPath}.expression`));

@@ -31,23 +31,17 @@ export function oneOf(
   return supported.includes(value) ? [] : [notSupported(path, value, supported)];
 }
 
-/** Validates a rule's resource patterns, and reports those that overlap with a wildcard. */
-function validateResources(resources: readonly string[], path: string): FieldError[] {
-  const errors = resources.length === 0 ? [required(path)] : [];
+/** Reports empty patterns, and subresource patterns that an earlier wildcard already covers. */
+function validateEachResource(resources: readonly string[], path: string): FieldError[] {
+  const errors: FieldError[] = [];
   // The wildcards seen so far: `pods` for `pods/*`, and `status` for `*/status`.
   const resourcesWithAnySubresource = new Set<string>();
   const subresourcesOfAnyResource = new Set<string>();
-  let hasNamedResource = false;
   for (const [i, resource] of resources.entries()) {
-    if (resource === "") {
-      errors.push(required(`${path}[${i}]`));
-      continue;
-    }
+    if (resource === "") errors.push(required(`${path}[${i}]`));
     const slash = resource.indexOf("/");
-    if (slash < 0) {
-      hasNamedResource = resource !== "*";
-      continue;
-    }
+    if (slash < 0) continue;
+
     const name = resource.slice(0, slash);
     const subresource = resource.slice(slash + 1);
     if (resourcesWithAnySubresource.has(name))
@@ -57,9 +51,19 @@ function validateResources(resources: readonly string[], path: string): FieldErr
     if (subresource === "*") resourcesWithAnySubresource.add(name);
     if (name === "*") subresourcesOfAnyResource.add(subresource);
   }
+  return errors;
+}
+
+/** Validates a rule's resource patterns, and reports those that overlap with a wildcard. */
+function validateResources(resources: readonly string[], path: string): FieldError[] {
+  if (resources.length === 0) return [required(path)];
+  const errors = validateEachResource(resources, path);
   if (resources.length > 1 && resources.includes("*/*"))
     errors.push(invalid(path, resources, "if '*/*' is present, must not specify other resources"));
-  if (resources.includes("*") && hasNamedResource)
+
+  // Of the patterns without a subresource, only the last one is checked against `*`.
+  const lastWithoutSubresource = resources.findLast((resource) => resource !== "" && !resource.includes("/"));
+  if (resources.includes("*") && lastWithoutSubresource !== "*")
     errors.push(invalid(path, resources, "if '*' is present, must not specify other resources without subresources"));
   return errors;
 }
@@ -69,11 +73,13 @@ function validateRule(rule: RuleWithOperations, path: string): FieldError[] {
   const errors = apiGroups.length === 0 ? [required(`${path}.apiGroups`)] : [];
   if (apiGroups.length > 1 && apiGroups.includes("*"))
     errors.push(invalid(`${path}.apiGroups`, apiGroups, "if '*' is present, must not specify other API groups"));
+
   if (apiVersions.length === 0) errors.push(required(`${path}.apiVersions`));
   if (apiVersions.length > 1 && apiVersions.includes("*"))
     errors.push(invalid(`${path}.apiVersions`, apiVersions, "if '*' is present, must not specify other API versions"));
-  for (const [i, version] of apiVersions.entries())
+  for (const [i, version] of apiVersions.entries()) {
     if (version === "") errors.push(required(`${path}.apiVersions[${i}]`));
+  }
   return [
     ...errors,
     ...validateResources(resources, `${path}.resources`),
@@ -86,8 +92,9 @@ export function validateRuleWithOperations(rule: RuleWithOperations, path: strin
   const errors = operations.length === 0 ? [required(`${path}.operations`)] : [];
   if (operations.length > 1 && operations.includes("*"))
     errors.push(invalid(`${path}.operations`, operations, "if '*' is present, must not specify other operations"));
-  for (const [i, operation] of operations.entries())
+  for (const [i, operation] of operations.entries()) {
     if (!OPERATIONS.includes(operation)) errors.push(notSupported(`${path}.operations[${i}]`, operation, OPERATIONS));
+  }
   return [...errors, ...validateRule(rule, path)];
 }
 
@@ -149,6 +156,7 @@ export function validateMatchConditions(
     const expression = (condition.expression ?? "").trim();
     if (expression === "") errors.push(required(`${itemPath}.expression`));
     else errors.push(...expressionErrors(env, expression, ["bool"], `${itemPath}.expression`));
+
     const name = condition.name ?? "";
     if (name === "") {
       errors.push(required(`${itemPath}.name`));

@@ -11,6 +11,14 @@ const structureError = (text: string): DerError => new DerError(`asn1: structure
 const UNIVERSAL = 0;
 const CONTEXT_SPECIFIC = 2;
 
+/** The parts of an element's first byte: the class (2 bits), the compound flag (1 bit) and the tag (5 bits). */
+const CLASS_SHIFT = 6;
+const COMPOUND_FLAG = 0x20;
+const TAG_MASK = 0x1f;
+
+const MAX_BASE128_BYTES = 5;
+const MAX_INT32 = 0x7fffffff;
+
 export const TAG = {
   boolean: 1,
   integer: 2,
@@ -48,55 +56,71 @@ interface DerHeader {
   readonly contentOffset: number;
 }
 
+interface ParsedDerNumber {
+  readonly value: number;
+  /** The offset of the first byte after the number. */
+  readonly next: number;
+}
+
 /**
  * Parses an integer with seven bits per byte. The high bit is set on every byte but the last. Source: parseBase128Int.
  */
-function parseBase128(bytes: Buffer, offset: number): { readonly value: number; readonly next: number } {
+function parseBase128(bytes: Buffer, offset: number): ParsedDerNumber {
   let value = 0;
   for (let at = offset; at < bytes.length; at++) {
     const byte = bytes[at];
-    if (at - offset === 5) throw structureError("base 128 integer too large");
+    if (at - offset === MAX_BASE128_BYTES) throw structureError("base 128 integer too large");
     if (at === offset && byte === 0x80) throw syntaxError("integer is not minimally encoded");
     value = value * 128 + (byte & 0x7f);
     if (byte > 0x7f) continue;
-    if (value > 0x7fffffff) throw structureError("base 128 integer too large");
+    if (value > MAX_INT32) throw structureError("base 128 integer too large");
     return { value, next: at + 1 };
   }
   throw syntaxError("truncated base 128 integer");
 }
 
-/**
- * Parses an element's tag and length. The first byte has the class (2 bits), the compound flag (1 bit) and the tag (5
- * bits). Source: parseTagAndLength.
- */
+function parseTag(bytes: Buffer, offset: number): ParsedDerNumber {
+  const shortTag = bytes[offset] & TAG_MASK;
+  if (shortTag !== TAG_MASK) return { value: shortTag, next: offset + 1 };
+
+  // A tag of all ones means that the real tag follows in base 128.
+  const longTag = parseBase128(bytes, offset + 1);
+  if (longTag.value < TAG_MASK) throw syntaxError("non-minimal tag");
+  return longTag;
+}
+
+function parseLength(bytes: Buffer, offset: number): ParsedDerNumber {
+  const first = bytes[offset];
+  if (first === undefined) throw syntaxError("truncated tag or length");
+  if (first < 0x80) return { value: first, next: offset + 1 };
+  if (first === 0x80) throw syntaxError("indefinite length found (not DER)");
+
+  // The long form: the low seven bits give the number of length bytes that follow.
+  const end = offset + 1 + (first & 0x7f);
+  let length = 0;
+  for (let at = offset + 1; at < end; at++) {
+    const byte = bytes[at];
+    if (byte === undefined) throw syntaxError("truncated tag or length");
+    if (length >= 1 << 23) throw structureError("length too large");
+    length = length * 256 + byte;
+    if (length === 0) throw structureError("superfluous leading zeros in length");
+  }
+  if (length < 0x80) throw structureError("non-minimal length");
+  return { value: length, next: end };
+}
+
+/** Parses an element's tag and length. Source: parseTagAndLength. */
 function parseHeader(bytes: Buffer, offset: number): DerHeader {
   const identifierByte = bytes[offset];
-  let at = offset + 1;
-  let tag = identifierByte & 0x1f;
-  // A tag of all ones means that the real tag follows in base 128.
-  if (tag === 0x1f) {
-    const longTag = parseBase128(bytes, at);
-    if (longTag.value < 0x1f) throw syntaxError("non-minimal tag");
-    tag = longTag.value;
-    at = longTag.next;
-  }
-  const first = bytes[at++];
-  if (first === undefined) throw syntaxError("truncated tag or length");
-  let length = first;
-  // The long form: the low seven bits give the number of length bytes that follow.
-  if (first & 0x80) {
-    if (first === 0x80) throw syntaxError("indefinite length found (not DER)");
-    length = 0;
-    for (let remainingBytes = first & 0x7f; remainingBytes > 0; remainingBytes--) {
-      const byte = bytes[at++];
-      if (byte === undefined) throw syntaxError("truncated tag or length");
-      if (length >= 1 << 23) throw structureError("length too large");
-      length = length * 256 + byte;
-      if (length === 0) throw structureError("superfluous leading zeros in length");
-    }
-    if (length < 0x80) throw structureError("non-minimal length");
-  }
-  return { class: identifierByte >> 6, tag, compound: (identifierByte & 0x20) !== 0, length, contentOffset: at };
+  const tag = parseTag(bytes, offset);
+  const length = parseLength(bytes, tag.next);
+  return {
+    class: identifierByte >> CLASS_SHIFT,
+    tag: tag.value,
+    compound: (identifierByte & COMPOUND_FLAG) !== 0,
+    length: length.value,
+    contentOffset: length.next,
+  };
 }
 
 /** Reads consecutive DER elements from a buffer. Source: parseField. */
@@ -108,6 +132,7 @@ export class DerReader {
     return this.#offset === this.bytes.length;
   }
 
+  /** Reads the next element, whatever its tag. */
   any(): DerElement {
     if (this.atEnd) throw syntaxError("sequence truncated");
     return this.#take(parseHeader(this.bytes, this.#offset));
@@ -178,6 +203,7 @@ export class DerReader {
     return this.expect(TAG.octetString, false, "").content;
   }
 
+  /** Reads a boolean if one comes next. Otherwise reads nothing and returns false. */
   optionalBoolean(): boolean {
     if (this.atEnd) return false;
     const header = parseHeader(this.bytes, this.#offset);
@@ -233,10 +259,13 @@ export function parseBitString(content: Buffer): Buffer {
   const padding = content[0];
   if (padding === undefined) throw syntaxError("zero length BIT STRING");
   const last = content[content.length - 1];
-  if (padding > 7 || (content.length === 1 && padding > 0) || (last & ((1 << padding) - 1)) !== 0)
+  const paddingMask = (1 << padding) - 1;
+  if (padding > 7 || (content.length === 1 && padding > 0) || (last & paddingMask) !== 0)
     throw syntaxError("invalid padding bits in BIT STRING");
+
   const bits = content.subarray(1);
   if (padding === 0) return bits;
+  // Shift each byte to the right, and fill it from the low bits of the byte before it.
   return Buffer.from(bits.map((byte, i) => (byte >> padding) | ((bits[i - 1] ?? 0) << (8 - padding))));
 }
 

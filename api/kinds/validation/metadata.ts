@@ -34,6 +34,10 @@ import { semanticEqual } from "./equality.js";
 
 export const FIELD_IS_IMMUTABLE = "field is immutable";
 const TOTAL_ANNOTATION_BYTES = 256 * 1024;
+const MAX_MANAGER_BYTES = 128;
+const MAX_SUBRESOURCE_BYTES = 256;
+const MAX_REASON_BYTES = 1024;
+const MAX_MESSAGE_BYTES = 32768;
 
 export function validateLabelName(name: string, path: string): FieldError[] {
   return validateQualifiedName(name, path);
@@ -45,7 +49,9 @@ export function validateLabelName(name: string, path: string): FieldError[] {
  */
 function sortedKeys(map: Readonly<Record<string, string>>): string[] {
   const keys = Object.keys(map);
-  for (let i = 1; i < keys.length; i++) if (keys[i - 1] > keys[i]) return keys.sort();
+  for (let i = 1; i < keys.length; i++) {
+    if (keys[i - 1] > keys[i]) return keys.sort();
+  }
   return keys;
 }
 
@@ -87,7 +93,8 @@ const printReference = (ref: OwnerReference): OwnerReference => ({
 });
 
 /**
- * Returns an owner's group, version and kind. Group and version are empty if the apiVersion has several slashes. Source: schema.FromAPIVersionAndKind.
+ * Returns an owner's group, version and kind. Group and version are empty if the apiVersion has several slashes.
+ * Source: schema.FromAPIVersionAndKind.
  */
 function splitOwner(ref: OwnerReference): { group: string; version: string; kind: string } {
   const parts = (ref.apiVersion ?? "").split("/");
@@ -107,10 +114,12 @@ function validateOwnerReference(ref: OwnerReference, path: string, index: number
         ? invalid(`${itemPath}.${field}`, ref[field], "must be <group>/<version> or <version>")
         : required(`${itemPath}.${field}`, "must not be empty"),
     );
+
   const gvk = splitOwner(ref);
   if (gvk.version === "") errors.push(fieldError("apiVersion", "version must not be empty"));
-  for (const field of ["kind", "name", "uid"] as const)
+  for (const field of ["kind", "name", "uid"] as const) {
     if (!ref[field]) errors.push(fieldError(field, "must not be empty"));
+  }
   if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event") {
     const eventOwnerError = (field: string): FieldError =>
       invalid(field, printReference(ref), "/v1, Kind=Event is disallowed from being an owner");
@@ -122,20 +131,17 @@ function validateOwnerReference(ref: OwnerReference, path: string, index: number
 function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, path: string): FieldError[] {
   if (!refs) return [];
   const errors: FieldError[] = [];
-  let controller = "";
+  let firstController: string | undefined;
   for (const [index, ref] of refs.entries()) {
     errors.push(...validateOwnerReference(ref, path, index));
     if (ref.controller !== true) continue;
     const name = `${ref.kind ?? ""}/${ref.name ?? ""}`;
-    if (controller === "") controller = name;
-    else
-      errors.push(
-        invalid(
-          path,
-          refs.map(printReference),
-          `Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`,
-        ),
-      );
+    if (firstController === undefined) {
+      firstController = name;
+    } else {
+      const text = `Only one reference can have Controller set to true. Found "true" in references for ${firstController} and ${name}`;
+      errors.push(invalid(path, refs.map(printReference), text));
+    }
   }
   return errors;
 }
@@ -154,24 +160,28 @@ function validateFinalizers(finalizers: readonly string[] | undefined, path: str
 
 /** Checks that a field manager's name is printable and not too long. */
 export function validateFieldManager(manager: string, path: string): FieldError[] {
-  const errors = byteLength(manager) > 128 ? [tooLong(path, 128)] : [];
-  // a fast path for ordinary names: every write validates the names of all managers
+  const errors = byteLength(manager) > MAX_MANAGER_BYTES ? [tooLong(path, MAX_MANAGER_BYTES)] : [];
+  // A fast path for printable ASCII, because every write validates the names of all managers.
   if (/^[ -~]*$/.test(manager)) return errors;
+
   let position = 0;
   for (const char of manager) {
     const code = char.codePointAt(0) as number;
     // Source: Go's unicode.IsPrint: letters, marks, numbers, punctuation, symbols and the ASCII space.
-    if (char !== " " && !/[\p{L}\p{M}\p{N}\p{P}\p{S}]/u.test(char))
-      errors.push(
-        invalid(
-          path,
-          manager,
-          `invalid character U+${code.toString(16).toUpperCase().padStart(4, "0")} (at position ${position})`,
-        ),
-      );
+    if (char !== " " && !/[\p{L}\p{M}\p{N}\p{P}\p{S}]/u.test(char)) {
+      const hex = code.toString(16).toUpperCase().padStart(4, "0");
+      errors.push(invalid(path, manager, `invalid character U+${hex} (at position ${position})`));
+    }
     position += byteLength(char);
   }
   return errors;
+}
+
+function unknownOperationError({ operation }: ManagedFieldsEntry, path: string): FieldError {
+  const error = invalid(path, typed(operation), "must be `Apply` or `Update`");
+  return revisedBy("CorrectedValidationErrors", error, () =>
+    operation ? notSupported(path, operation, ["Apply", "Update"]) : required(path, "must not be empty"),
+  );
 }
 
 export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefined, path: string): FieldError[] {
@@ -179,31 +189,28 @@ export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | u
     const itemPath = `${path}[${i}]`;
     const errors: FieldError[] = [];
     if (entry.operation !== "Apply" && entry.operation !== "Update")
-      errors.push(
-        revisedBy(
-          "CorrectedValidationErrors",
-          invalid(`${itemPath}.operation`, typed(entry.operation), "must be `Apply` or `Update`"),
-          () =>
-            entry.operation
-              ? notSupported(`${itemPath}.operation`, entry.operation, ["Apply", "Update"])
-              : required(`${itemPath}.operation`, "must not be empty"),
-        ),
-      );
+      errors.push(unknownOperationError(entry, `${itemPath}.operation`));
     if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
       errors.push(invalid(`${itemPath}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
     errors.push(...validateFieldManager(entry.manager ?? "", `${itemPath}.manager`));
-    if (byteLength(entry.subresource ?? "") > 256) errors.push(tooLong(`${itemPath}.subresource`, 256));
+    if (byteLength(entry.subresource ?? "") > MAX_SUBRESOURCE_BYTES)
+      errors.push(tooLong(`${itemPath}.subresource`, MAX_SUBRESOURCE_BYTES));
     return errors;
   });
 }
 
 function validateNames(meta: ObjectMeta, nameRule: NameRule, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  if (meta.generateName)
+  // The second argument of a name rule tells whether the name is only a prefix.
+  if (meta.generateName) {
     for (const text of nameRule(meta.generateName, true))
       errors.push(invalid(`${path}.generateName`, meta.generateName, text));
-  if (!meta.name) errors.push(required(`${path}.name`, "name or generateName is required"));
-  else for (const text of nameRule(meta.name, false)) errors.push(invalid(`${path}.name`, meta.name, text));
+  }
+  if (meta.name) {
+    for (const text of nameRule(meta.name, false)) errors.push(invalid(`${path}.name`, meta.name, text));
+  } else {
+    errors.push(required(`${path}.name`, "name or generateName is required"));
+  }
   return errors;
 }
 
@@ -240,25 +247,22 @@ export function validateObjectMeta(
   ];
 }
 
+function validateNoNewFinalizers(meta: ObjectMeta, old: ObjectMeta, path: string): FieldError[] {
+  const oldFinalizers = new Set(old.finalizers);
+  const addedFinalizers = [...new Set(meta.finalizers ?? [])].filter((name) => !oldFinalizers.has(name)).sort();
+  if (addedFinalizers.length === 0) return [];
+  const printed = `[]string{${addedFinalizers.map(quote).join(", ")}}`;
+  return [
+    forbidden(path, `no new finalizers can be added if the object is being deleted, found new finalizers ${printed}`),
+  ];
+}
+
 /**
  * Validates a metadata update, checking that immutable fields are unchanged and changed fields are well-formed. Source:
  * ValidateObjectMetaAccessorUpdate.
  */
 export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
-  const errors: FieldError[] = [];
-  if (old.deletionTimestamp) {
-    const oldFinalizers = new Set(old.finalizers);
-    const addedFinalizers = [...new Set(meta.finalizers ?? [])].filter((name) => !oldFinalizers.has(name)).sort();
-    if (addedFinalizers.length > 0) {
-      const printed = `[]string{${addedFinalizers.map(quote).join(", ")}}`;
-      errors.push(
-        forbidden(
-          `${path}.finalizers`,
-          `no new finalizers can be added if the object is being deleted, found new finalizers ${printed}`,
-        ),
-      );
-    }
-  }
+  const errors = old.deletionTimestamp ? validateNoNewFinalizers(meta, old, `${path}.finalizers`) : [];
   if (!meta.resourceVersion) errors.push(invalid(`${path}.resourceVersion`, "", "must be specified for an update"));
   if ((meta.generation ?? 0) < (old.generation ?? 0))
     errors.push(invalid(`${path}.generation`, meta.generation ?? 0, "must not be decremented"));
@@ -296,7 +300,9 @@ const validateKubeFinalizers = (meta: ObjectMeta, path: string): FieldError[] =>
   meta.finalizers?.flatMap((name, i) => validateKubeFinalizerName(name, `${path}.finalizers[${i}]`)) ?? [];
 
 /**
- * Validates metadata on create for built-in kinds: runs `validateObjectMeta`, and requires standard or qualified finalizer names. Custom resources, Leases and Events use only `validateObjectMeta`. Source: pkg/apis/core/validation ValidateObjectMeta.
+ * Validates metadata on create for built-in kinds: runs `validateObjectMeta`, and requires standard or qualified
+ * finalizer names. Custom resources, Leases and Events use only `validateObjectMeta`. Source: pkg/apis/core/validation
+ * ValidateObjectMeta.
  */
 export function validateKubeObjectMeta(
   meta: ObjectMeta,
@@ -405,10 +411,12 @@ export function validateLabelSelectorRequirement(
       if (!options.allowUnknownOperatorInRequirement)
         errors.push(invalid(`${fieldPath}.operator`, typed(requirement.operator), "not a valid selector operator"));
   }
+
   errors.push(...validateLabelName(requirement.key ?? "", `${fieldPath}.key`));
   if (options.allowInvalidLabelValueInSelector) return errors;
-  for (const [j, value] of values.entries())
+  for (const [j, value] of values.entries()) {
     for (const text of isValidLabelValue(value)) errors.push(invalid(`${fieldPath}.values[${j}]`, value, text));
+  }
   return errors;
 }
 
@@ -422,6 +430,49 @@ export function selectorHasInvalidLabelValue(selector: LabelSelector | null | un
 const CONDITION_REASON = "[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?";
 const CONDITION_REASON_RE = new RegExp(`^${CONDITION_REASON}$`);
 
+function validateConditionType(type: string, path: string): FieldError[] {
+  const errors = validateLabelName(type, path);
+  if (type !== "") return errors;
+  // With CorrectedValidationErrors, all errors for an empty type become a single "required" error.
+  return errors.map((error, i) =>
+    revisedBy("CorrectedValidationErrors", error, () => (i === 0 ? required(error.field, "is required") : [])),
+  );
+}
+
+function validateConditionStatus(status: string, path: string): FieldError[] {
+  const supported = ["False", "True", "Unknown"];
+  if (supported.includes(status)) return [];
+  const error = notSupported(path, status, supported);
+  return [status ? error : revisedBy("CorrectedValidationErrors", error, () => required(error.field))];
+}
+
+function validateConditionReason(reason: string, path: string): FieldError[] {
+  if (reason === "") return [required(path)];
+  const errors: FieldError[] = [];
+  if (!CONDITION_REASON_RE.test(reason)) {
+    const text =
+      "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'";
+    const examples = ["my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"];
+    errors.push(invalid(path, reason, regexError(text, CONDITION_REASON, ...examples)));
+  }
+  if (byteLength(reason) > MAX_REASON_BYTES) errors.push(tooLong(path, MAX_REASON_BYTES));
+  return errors;
+}
+
+function validateCondition(condition: Condition, path: string): FieldError[] {
+  const { type, status, observedGeneration, lastTransitionTime, reason, message } = condition;
+  const errors = [
+    ...validateConditionType(type ?? "", `${path}.type`),
+    ...validateConditionStatus(status ?? "", `${path}.status`),
+  ];
+  if ((observedGeneration ?? 0) < 0)
+    errors.push(invalid(`${path}.observedGeneration`, observedGeneration, "must be greater than or equal to zero"));
+  if (!lastTransitionTime) errors.push(required(`${path}.lastTransitionTime`));
+  errors.push(...validateConditionReason(reason ?? "", `${path}.reason`));
+  if (byteLength(message ?? "") > MAX_MESSAGE_BYTES) errors.push(tooLong(`${path}.message`, MAX_MESSAGE_BYTES));
+  return errors;
+}
+
 export function validateConditions(conditions: readonly Condition[] | undefined, path: string): FieldError[] {
   const seen = new Set<string>();
   return (conditions ?? []).flatMap((condition, i) => {
@@ -433,46 +484,6 @@ export function validateConditions(conditions: readonly Condition[] | undefined,
         revisedBy("CorrectedValidationErrors", duplicate(`${itemPath}.type`, type), () => duplicate(itemPath, type)),
       );
     seen.add(type);
-    // With CorrectedValidationErrors, all errors for an empty type become a single "required" error.
-    for (const [errorIndex, error] of validateLabelName(type, `${itemPath}.type`).entries())
-      errors.push(
-        type
-          ? error
-          : revisedBy("CorrectedValidationErrors", error, () =>
-              errorIndex === 0 ? required(error.field, "is required") : [],
-            ),
-      );
-    if (!["True", "False", "Unknown"].includes(condition.status ?? "")) {
-      const error = notSupported(`${itemPath}.status`, condition.status ?? "", ["False", "True", "Unknown"]);
-      errors.push(
-        condition.status ? error : revisedBy("CorrectedValidationErrors", error, () => required(error.field)),
-      );
-    }
-    if ((condition.observedGeneration ?? 0) < 0)
-      errors.push(
-        invalid(
-          `${itemPath}.observedGeneration`,
-          condition.observedGeneration,
-          "must be greater than or equal to zero",
-        ),
-      );
-    if (!condition.lastTransitionTime) errors.push(required(`${itemPath}.lastTransitionTime`));
-    const reason = condition.reason ?? "";
-    if (reason === "") errors.push(required(`${itemPath}.reason`));
-    else {
-      const text =
-        "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'";
-      if (!CONDITION_REASON_RE.test(reason))
-        errors.push(
-          invalid(
-            `${itemPath}.reason`,
-            reason,
-            regexError(text, CONDITION_REASON, "my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"),
-          ),
-        );
-      if (byteLength(reason) > 1024) errors.push(tooLong(`${itemPath}.reason`, 1024));
-    }
-    if (byteLength(condition.message ?? "") > 32768) errors.push(tooLong(`${itemPath}.message`, 32768));
-    return errors;
+    return [...errors, ...validateCondition(condition, itemPath)];
   });
 }

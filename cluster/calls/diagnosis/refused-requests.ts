@@ -33,21 +33,35 @@ function explainMissingSubresource({ objectRef = {} }: AuditEvent, kinds: CallCo
   return `. The CRD has no status subresource: add "subresources: {status: {}}" to its version ${apiVersion}`;
 }
 
+/**
+ * Formats what follows the request in the report: the injected fault, the error message and a hint, if there are any.
+ */
+function describeFailure(event: AuditEvent, kinds: CallContext["kinds"]): string {
+  const { code, message = "" } = event.responseStatus ?? {};
+  const fault = event.annotations?.[FAULT_ANNOTATION];
+  const truncated = message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)} …` : message;
+
+  let text = "";
+  if (fault) text += ` (injected by ${fault})`;
+  if (truncated) text += `: ${truncated}`;
+  if (code === 404 && !fault) text += explainMissingSubresource(event, kinds);
+  return text;
+}
+
 /** Lists the recorded requests that failed. Repeated failures are merged and show the latest message. */
 export function describeRefusedRequests({ recordedRequests, kinds }: CallContext): string[] {
   const failures = new Map<string, { readonly text: string; readonly times: number }>();
   for (const event of recordedRequests()) {
-    const { code = 0, message = "" } = event.responseStatus ?? {};
+    const { code = 0 } = event.responseStatus ?? {};
     const request = describeRequest(event);
-    // If the same request later succeeds, do not report its earlier conflict.
-    if (code < 400) failures.delete(`409 ${request}`);
-    if (code < 400 || isRoutine(event)) continue;
-    const key = `${code} ${request}`;
-    const fault = event.annotations?.[FAULT_ANNOTATION];
-    const truncated = message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)} …` : message;
-    const hint = code === 404 && !fault ? explainMissingSubresource(event, kinds) : "";
-    const text = `${fault ? ` (injected by ${fault})` : ""}${truncated && `: ${truncated}`}${hint}`;
-    failures.set(key, { text, times: (failures.get(key)?.times ?? 0) + 1 });
+    if (code < 400) {
+      // The request has now succeeded, so do not report its earlier conflict.
+      failures.delete(`409 ${request}`);
+    } else if (!isRoutine(event)) {
+      const key = `${code} ${request}`;
+      const times = (failures.get(key)?.times ?? 0) + 1;
+      failures.set(key, { text: describeFailure(event, kinds), times });
+    }
   }
   return [...failures].map(([key, { text, times }]) => oneLine(`${key}${times > 1 ? `, ${times} times` : ""}${text}`));
 }

@@ -2,14 +2,14 @@
 import type { EndpointAddress, EndpointPort, EndpointSubset } from "../../../api/kinds/schema/api/core.v1.js";
 import type * as discoveryV1 from "../../../api/kinds/schema/api/discovery.v1.js";
 
-const PRIME = (1n << 88n) + 0x13bn;
-const OFFSET = 0x6c62272e07bb014262b821756295c58dn;
-const MASK = (1n << 128n) - 1n;
+const FNV_PRIME = (1n << 88n) + 0x13bn;
+const FNV_OFFSET_BASIS = 0x6c62272e07bb014262b821756295c58dn;
+const LOW_128_BITS = (1n << 128n) - 1n;
 
 /** FNV-1a of 128 bits in hex (Go's fnv.New128a). Upstream sorts ports and subsets by it. */
 export function fnv128a(text: string): string {
-  let hash = OFFSET;
-  for (const byte of Buffer.from(text, "utf8")) hash = ((hash ^ BigInt(byte)) * PRIME) & MASK;
+  let hash = FNV_OFFSET_BASIS;
+  for (const byte of Buffer.from(text, "utf8")) hash = ((hash ^ BigInt(byte)) * FNV_PRIME) & LOW_128_BITS;
   return hash.toString(16).padStart(32, "0");
 }
 
@@ -44,11 +44,16 @@ const dumpList = <T>(type: string, items: readonly T[] | undefined, dumpItem: (i
 export const dumpSubset = (subset: EndpointSubset): string =>
   `(v1.EndpointSubset){Addresses:${dumpList("v1.EndpointAddress", subset.addresses, addressFields)} NotReadyAddresses:${dumpList("v1.EndpointAddress", subset.notReadyAddresses, addressFields)} Ports:${dumpList("v1.EndpointPort", subset.ports, subsetPortFields)}}`;
 
+export function compareStrings(a: string, b: string): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
+
 /** Sorts by the hash of each item's dump. */
 export function sortByHash<T>(items: readonly T[], dump: (item: T) => string): T[] {
   if (items.length < 2) return [...items];
   return items
     .map((item) => ({ item, hash: fnv128a(dump(item)) }))
-    .sort((a, b) => (a.hash < b.hash ? -1 : a.hash > b.hash ? 1 : 0))
+    .sort((a, b) => compareStrings(a.hash, b.hash))
     .map(({ item }) => item);
 }

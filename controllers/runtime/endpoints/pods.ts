@@ -50,10 +50,8 @@ export const endpointHostname = (pod: Pod, service: Service): string | undefined
 export function findPort(pod: Pod, port: ServicePort): number | undefined {
   const target = port.targetPort ?? port.port;
   if (typeof target === "number") return target;
-  const containers = [
-    ...(pod.spec?.containers ?? []),
-    ...(pod.spec?.initContainers ?? []).filter((container) => container.restartPolicy === "Always"),
-  ];
+  const sidecars = (pod.spec?.initContainers ?? []).filter((container) => container.restartPolicy === "Always");
+  const containers = [...(pod.spec?.containers ?? []), ...sidecars];
   for (const container of containers) {
     const found = container.ports?.find((p) => p.name === target && (p.protocol ?? "TCP") === (port.protocol ?? "TCP"));
     if (found) return found.containerPort;
@@ -78,15 +76,15 @@ export const podsForService = (pods: Informer<Pod>, { metadata, spec }: Service)
 
 /** Whether an update of a pod can matter to endpoints (podEndpointsChanged). */
 export function podEndpointsChanged(pod: Pod, old: Pod): boolean {
-  if (
+  return (
     pod.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
     isReady(pod) !== isReady(old) ||
-    isTerminal(pod) !== isTerminal(old)
-  )
-    return true;
-  if (pod.spec?.hostname !== old.spec?.hostname || pod.spec?.subdomain !== old.spec?.subdomain) return true;
-  if (podIPs(pod).join() !== podIPs(old).join()) return true;
-  return labelsChanged(pod, old);
+    isTerminal(pod) !== isTerminal(old) ||
+    pod.spec?.hostname !== old.spec?.hostname ||
+    pod.spec?.subdomain !== old.spec?.subdomain ||
+    podIPs(pod).join() !== podIPs(old).join() ||
+    labelsChanged(pod, old)
+  );
 }
 
 export function labelsChanged(a: ApiObject, b: ApiObject): boolean {
@@ -105,13 +103,38 @@ export function indexServices(services: Informer<Service>): (pod: Pod) => Servic
     );
 }
 
+/** The times seen at one sync of a Service, in milliseconds since the epoch. */
+interface ServiceSyncTimes {
+  readonly createdAt: number;
+  /** The time of the last readiness change, by pod name. */
+  readonly readinessChanges: ReadonlyMap<string, number>;
+}
+
+function readSyncTimes(service: Service, pods: readonly Pod[]): ServiceSyncTimes {
+  const readinessChanges = new Map<string, number>();
+  for (const pod of pods) {
+    const changedAt = parseTime(readyCondition(pod)?.lastTransitionTime);
+    if (changedAt !== undefined) readinessChanges.set(pod.metadata.name ?? "", changedAt);
+  }
+  return { createdAt: parseTime(service.metadata.creationTimestamp) ?? 0, readinessChanges };
+}
+
+/** Returns the earliest of the times that are new or have advanced since the previous sync. */
+function earliestChange(previous: ServiceSyncTimes, current: ServiceSyncTimes): number | undefined {
+  let earliest = current.createdAt > previous.createdAt ? current.createdAt : undefined;
+  for (const [podName, changedAt] of current.readinessChanges) {
+    const previouslyChangedAt = previous.readinessChanges.get(podName) ?? Number.NEGATIVE_INFINITY;
+    if (changedAt > previouslyChangedAt) earliest = Math.min(earliest ?? changedAt, changedAt);
+  }
+  return earliest;
+}
+
 /**
  * Computes the trigger time of an endpoints update: the earliest pod or Service change since the last sync, in RFC
  * 3339.
  */
 export class TriggerTimeTracker {
-  /** For each Service, the times seen at its last sync: its creation time, and each pod's last readiness change. */
-  private readonly lastSyncByService = new Map<string, { service: number; pods: Map<string, number> }>();
+  private readonly lastSyncByService = new Map<string, ServiceSyncTimes>();
 
   /**
    * Records a sync and returns its trigger time, or undefined if nothing changed. The first sync uses the Service's
@@ -119,26 +142,17 @@ export class TriggerTimeTracker {
    */
   recordSync(key: string, service: Service, pods: readonly Pod[]): string | undefined {
     const previous = this.lastSyncByService.get(key);
-    const createdAt = parseTime(service.metadata.creationTimestamp) ?? 0;
-    const current = { service: createdAt, pods: new Map<string, number>() };
-    let earliest: number | undefined;
-    for (const pod of pods) {
-      const readinessChangedAt = parseTime(readyCondition(pod)?.lastTransitionTime);
-      if (readinessChangedAt === undefined) continue;
-      current.pods.set(pod.metadata.name ?? "", readinessChangedAt);
-      if (readinessChangedAt > (previous?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
-        earliest = Math.min(earliest ?? readinessChangedAt, readinessChangedAt);
-    }
-    if (createdAt > (previous?.service ?? Number.NEGATIVE_INFINITY))
-      earliest = Math.min(earliest ?? createdAt, createdAt);
+    const current = readSyncTimes(service, pods);
     this.lastSyncByService.set(key, current);
-    if (!previous) return createdAt ? timestamp(createdAt) : undefined;
+    if (!previous) return current.createdAt ? timestamp(current.createdAt) : undefined;
+
+    const earliest = earliestChange(previous, current);
     return earliest === undefined ? undefined : timestamp(earliest);
   }
 
   /** The number of pods with a Ready condition at the Service's last sync. */
   podCount(key: string): number {
-    return this.lastSyncByService.get(key)?.pods.size ?? 0;
+    return this.lastSyncByService.get(key)?.readinessChanges.size ?? 0;
   }
 
   forget(key: string): void {

@@ -32,19 +32,26 @@ function buildDeviceResult(
   };
 }
 
-/** Collects the configuration of each class used, and the claim's configuration for the chosen requests. */
-function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
-  const chosenOptions = requests.map(
-    (alternatives) =>
-      alternatives.find((option) => chosen.some((device) => device.option === option)) ?? alternatives[0],
-  );
-  const byClass = new Map<RequestOption["deviceClass"], string[]>();
-  for (const { deviceClass, name } of chosenOptions)
-    byClass.set(deviceClass, [...(byClass.get(deviceClass) ?? []), name]);
+function configFromClasses(chosenOptions: readonly RequestOption[]): DeviceAllocationConfiguration[] {
+  const requestNamesByClass = new Map<RequestOption["deviceClass"], string[]>();
+  for (const { deviceClass, name } of chosenOptions) {
+    requestNamesByClass.set(deviceClass, [...(requestNamesByClass.get(deviceClass) ?? []), name]);
+  }
+
   const result: DeviceAllocationConfiguration[] = [];
-  for (const [{ spec }, names] of byClass)
-    for (const { opaque } of spec.config ?? [])
+  for (const [{ spec }, names] of requestNamesByClass) {
+    for (const { opaque } of spec.config ?? []) {
       result.push({ source: "FromClass", requests: names, ...(opaque ? { opaque } : {}) });
+    }
+  }
+  return result;
+}
+
+function configFromClaim(
+  claim: ClaimSearch["claim"],
+  chosenOptions: readonly RequestOption[],
+): DeviceAllocationConfiguration[] {
+  const result: DeviceAllocationConfiguration[] = [];
   for (const { requests: names = [], opaque } of claim.spec.devices?.config ?? []) {
     const entry: DeviceAllocationConfiguration = {
       source: "FromClaim",
@@ -61,10 +68,23 @@ function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocati
   return result;
 }
 
+/** Collects the configuration of each class used, and the claim's configuration for the chosen requests. */
+function collectConfig({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
+  const isChosen = (option: RequestOption): boolean => chosen.some((device) => device.option === option);
+  const chosenOptions = requests.map((alternatives) => alternatives.find(isChosen) ?? alternatives[0]);
+  return [...configFromClasses(chosenOptions), ...configFromClaim(claim, chosenOptions)];
+}
+
 const isSameRequirement = (a: NodeSelectorRequirement, b: NodeSelectorRequirement): boolean =>
   a.key === b.key &&
   a.operator === b.operator &&
   [...(a.values ?? [])].sort().join() === [...(b.values ?? [])].sort().join();
+
+function addMissingRequirements(to: NodeSelectorRequirement[], from: readonly NodeSelectorRequirement[] = []): void {
+  for (const requirement of from) {
+    if (!to.some((other) => isSameRequirement(requirement, other))) to.push(requirement);
+  }
+}
 
 /**
  * Builds a selector for the nodes that can access every chosen device. Returns undefined if the devices do not restrict
@@ -73,19 +93,16 @@ const isSameRequirement = (a: NodeSelectorRequirement, b: NodeSelectorRequiremen
 function buildNodeSelector(chosen: readonly ChosenDevice[], node: string): NodeSelector | undefined {
   const fields: NodeSelectorRequirement[] = [];
   const expressions: NodeSelectorRequirement[] = [];
-  const addNew = (to: NodeSelectorRequirement[], from: readonly NodeSelectorRequirement[] = []): void => {
-    for (const requirement of from)
-      if (!to.some((other) => isSameRequirement(requirement, other))) to.push(requirement);
-  };
   for (const { candidate } of chosen) {
     const { device, slice } = candidate;
     const { nodeName, nodeSelector } = slice.spec.perDeviceNodeSelection ? device : slice.spec;
     if (nodeName !== undefined || device.bindsToNode)
       return { nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }] };
     const term = nodeSelector?.nodeSelectorTerms?.[0];
-    addNew(fields, term?.matchFields);
-    addNew(expressions, term?.matchExpressions);
+    addMissingRequirements(fields, term?.matchFields);
+    addMissingRequirements(expressions, term?.matchExpressions);
   }
+
   if (fields.length + expressions.length === 0) return undefined;
   return {
     nodeSelectorTerms: [
@@ -97,6 +114,7 @@ function buildNodeSelector(chosen: readonly ChosenDevice[], node: string): NodeS
   };
 }
 
+/** `newId` generates the ID of each share of a shared device. */
 export function buildAllocation(search: ClaimSearch, node: string, newId: () => string): AllocationResult {
   const config = collectConfig(search);
   const nodeSelector = buildNodeSelector(search.chosen, node);

@@ -71,23 +71,28 @@ export interface AttachPlan {
   readonly again?: number;
 }
 
-/**
- * Builds the Multi-Attach error. Pods in other namespaces are counted but not named. Source: reportMultiAttachError.
- */
-function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly Pod[], features: Features): string {
+/** Describes which pods keep the volume from `pod`. Pods in other namespaces are counted but not named. */
+function describeVolumeUsers(pod: Pod, users: readonly Pod[], features: Features): string {
+  if (users.length === 0) {
+    return features.WaitingForDetachEvent
+      ? "Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node"
+      : "Volume is already exclusively attached to one node and can't be attached to another";
+  }
+
   const sameNamespacePodNames = users
     .filter((user) => user.metadata.namespace === pod.metadata.namespace)
     .map((user) => user.metadata.name);
   const otherNamespaceCount = users.length - sameNamespacePodNames.length;
   const elsewhere = `${otherNamespaceCount} pod(s) in different namespaces`;
-  let message = features.WaitingForDetachEvent
-    ? "Volume is already exclusively attached to one node, waiting on detach before it can be attached to another node"
-    : "Volume is already exclusively attached to one node and can't be attached to another";
-  if (sameNamespacePodNames.length)
-    message = `Volume is already used by pod(s) ${sameNamespacePodNames.join(", ")}${otherNamespaceCount ? ` and ${elsewhere}` : ""}`;
-  else if (otherNamespaceCount) message = `Volume is already used by ${elsewhere}`;
+  if (sameNamespacePodNames.length === 0) return `Volume is already used by ${elsewhere}`;
+  const message = `Volume is already used by pod(s) ${sameNamespacePodNames.join(", ")}`;
+  return otherNamespaceCount > 0 ? `${message} and ${elsewhere}` : message;
+}
+
+/** Builds the Multi-Attach error. Source: reportMultiAttachError. */
+function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly Pod[], features: Features): string {
   const prefix = features.WaitingForDetachEvent ? "Waiting for detach" : "Multi-Attach error";
-  return `${prefix} for volume "${volume.metadata.name}" ${message}`;
+  return `${prefix} for volume "${volume.metadata.name}" ${describeVolumeUsers(pod, users, features)}`;
 }
 
 /**
@@ -107,6 +112,25 @@ const byAge = (a: Pod, b: Pod): number =>
   keyOf(a).localeCompare(keyOf(b));
 
 /**
+ * Selects the attachments that no pod needs and that may be deleted now. `retryAfterMs` is the delay until the next one
+ * may be deleted.
+ */
+function planDetachments(
+  input: AttachPlanInput,
+  podsByNode: ReadonlyMap<string, Pod[]>,
+): { detach: VolumeAttachment[]; retryAfterMs: number | undefined } {
+  const detach: VolumeAttachment[] = [];
+  let retryAfterMs: number | undefined;
+  for (const attachment of input.attachments) {
+    if (podsByNode.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
+    const delayMs = detachDelay(attachment, input);
+    if (delayMs === 0) detach.push(attachment);
+    else if (delayMs !== undefined) retryAfterMs = Math.min(retryAfterMs ?? delayMs, delayMs);
+  }
+  return { detach, retryAfterMs };
+}
+
+/**
  * Plans a volume's attachments and detachments. A single-node volume is detached from its old node before it is
  * attached to a new one.
  */
@@ -117,35 +141,29 @@ export function planAttachments(input: AttachPlanInput): AttachPlan {
     const node = pod.spec.nodeName ?? "";
     podsByNode.set(node, [...(podsByNode.get(node) ?? []), pod]);
   }
-  const detach: VolumeAttachment[] = [];
-  let retryAfterMs: number | undefined;
-  for (const attachment of attachments) {
-    if (podsByNode.has(attachment.spec.nodeName) || attachment.metadata.deletionTimestamp) continue;
-    const delayMs = detachDelay(attachment, input);
-    if (delayMs === 0) detach.push(attachment);
-    else if (delayMs !== undefined) retryAfterMs = Math.min(retryAfterMs ?? delayMs, delayMs);
-  }
-  const attachmentByNode = new Map(attachments.map((attachment) => [attachment.spec.nodeName, attachment]));
-  const unattachedNodes = [...podsByNode.keys()].filter((node) => !attachmentByNode.has(node));
+
+  const { detach, retryAfterMs } = planDetachments(input, podsByNode);
   const plan = { detach, blocked: [], ...(retryAfterMs === undefined ? {} : { again: retryAfterMs }) };
+
+  const attachedNodes = new Set(attachments.map((attachment) => attachment.spec.nodeName));
+  const unattachedNodes = [...podsByNode.keys()].filter((node) => !attachedNodes.has(node));
   if (allowsMultiAttach(volume)) return { ...plan, attach: unattachedNodes };
   // The volume allows only one node, so the node with the oldest pod gets it.
   if (attachments.length === 0) return { ...plan, attach: unattachedNodes.slice(0, 1) };
+
   // While the volume is being attached or detached, no other step starts, and no Event is written.
-  if (
-    attachments.some(
-      (attachment) =>
-        attachment.metadata.deletionTimestamp || !attachment.status?.attached || detach.includes(attachment),
-    )
-  )
-    return { ...plan, attach: [] };
-  const blocked = unattachedNodes.map((node) => ({
-    node,
-    messages: (podsByNode.get(node) ?? []).map((pod): readonly [Pod, string] => {
-      const users = [...attachmentByNode.keys()].flatMap((other) => podsByNode.get(other) ?? []);
-      return [pod, multiAttachMessage(volume, pod, users, input.features)];
-    }),
-  }));
+  const isInTransition = attachments.some(
+    (attachment) =>
+      attachment.metadata.deletionTimestamp || !attachment.status?.attached || detach.includes(attachment),
+  );
+  if (isInTransition) return { ...plan, attach: [] };
+
+  const users = [...attachedNodes].flatMap((node) => podsByNode.get(node) ?? []);
+  const withMessage = (pod: Pod): readonly [Pod, string] => [
+    pod,
+    multiAttachMessage(volume, pod, users, input.features),
+  ];
+  const blocked = unattachedNodes.map((node) => ({ node, messages: (podsByNode.get(node) ?? []).map(withMessage) }));
   return { ...plan, attach: [], blocked };
 }
 

@@ -24,7 +24,14 @@ import {
   VOLUME_ATTACHMENTS,
   type VolumeAttachment,
 } from "./api.js";
-import { attachmentName, attemptDeadline, needsVolumes, planAttachments, planVolumesAttached } from "./plan.js";
+import {
+  type AttachPlan,
+  attachmentName,
+  attemptDeadline,
+  needsVolumes,
+  planAttachments,
+  planVolumesAttached,
+} from "./plan.js";
 
 export interface AttachInformers {
   readonly pods: Informer<Pod>;
@@ -44,6 +51,24 @@ const nameOf = (object: { metadata: { name?: string } }): string => object.metad
 const isManaged = (attachment: VolumeAttachment, attachable: AttachableVolume): boolean =>
   nameOf(attachment) === attachmentName(attachable, attachment.spec.nodeName) &&
   attachment.spec.attacher === attachable.driver;
+
+const hasPodOnNode = (pods: readonly Pod[], node: string): boolean => pods.some((pod) => pod.spec.nodeName === node);
+
+/** Requeues a volume for its next detachment or its next timeout Event, whichever is due first. */
+function nextVolumeSync(plan: AttachPlan, nextEventDelays: readonly number[]): ReconcileResult {
+  const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
+  if (!Number.isFinite(delayMs)) return undefined;
+  // If only timeout Events are due, use a periodic timer, which `settle()` does not wait for.
+  return plan.again === undefined ? { requeueAfterMs: delayMs, periodic: "periodic" } : { requeueAfterMs: delayMs };
+}
+
+/** The current use of one disk. Several PersistentVolumes can refer to the same disk by its handle. */
+interface AttachedDiskUsage {
+  /** The disk's attachments that this controller created. */
+  readonly managedAttachments: VolumeAttachment[];
+  /** The pods that need the disk attached, with the volume through which each pod uses it. */
+  readonly volumeByPod: Map<Pod, PersistentVolume>;
+}
 
 export class AttachDetach {
   private readonly client: Client;
@@ -74,13 +99,10 @@ export class AttachDetach {
   private findPodsUsing(volume: PersistentVolume): Pod[] {
     const ref = volume.spec.claimRef;
     const claim = ref && this.informers.claims.get(ref.namespace ?? "", ref.name ?? "");
-    if (
-      !claim ||
-      claim.metadata.uid !== ref.uid ||
-      claim.spec.volumeName !== nameOf(volume) ||
-      claim.status?.phase !== "Bound"
-    )
-      return [];
+    if (!claim) return [];
+    const isBoundToVolume =
+      claim.metadata.uid === ref.uid && claim.spec.volumeName === nameOf(volume) && claim.status?.phase === "Bound";
+    if (!isBoundToVolume) return [];
     return this.informers.pods
       .byIndex(PODS_BY_CLAIM, `${ref.namespace}/${ref.name}`)
       .filter(
@@ -92,31 +114,40 @@ export class AttachDetach {
     this.recorder.event({ apiVersion: "v1", kind: "Pod", ...pod }, type, reason, text);
   }
 
-  /** Syncs the named volume together with all volumes that share its handle. */
-  async syncVolume(name: string): Promise<ReconcileResult> {
-    const { volumes, attachments, nodes, drivers } = this.informers;
-    const syncedVolume = volumes.get("", name);
-    const csiVolume = syncedVolume && translateToCsi(syncedVolume);
-    if (!syncedVolume || !csiVolume) return undefined;
-    // `attachable` is undefined if the driver does not require attachments. In that case the volume's pods are ignored,
-    // which causes its existing attachments to be removed.
-    const attachable = getAttachableVolume(syncedVolume, (driver) => drivers.get("", driver));
-    const now = this.ctx.clock.now();
-    const sameDiskVolumes = attachable ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [syncedVolume];
+  private findDiskUsage(syncedVolume: PersistentVolume, csiVolume: AttachableVolume): AttachedDiskUsage {
+    const { volumes, attachments, drivers } = this.informers;
+    const requiresAttachment = getAttachableVolume(syncedVolume, (driver) => drivers.get("", driver)) !== undefined;
+    const sameDiskVolumes = requiresAttachment ? volumes.byIndex(BY_UNIQUE_NAME, csiVolume.uniqueName) : [syncedVolume];
     const managedAttachments = sameDiskVolumes
       .flatMap((sameDiskVolume) => attachments.byIndex(BY_VOLUME, nameOf(sameDiskVolume)))
       .filter((attachment) => isManaged(attachment, csiVolume));
-    const volumeByPod = new Map(
-      attachable &&
-        sameDiskVolumes.flatMap((sameDiskVolume) =>
-          this.findPodsUsing(sameDiskVolume).map((pod) => [pod, sameDiskVolume] as const),
-        ),
-    );
+
+    const volumeByPod = new Map<Pod, PersistentVolume>();
+    // If the driver does not require attachments, the pods are ignored, which causes existing attachments to be
+    // removed.
+    if (requiresAttachment) {
+      for (const volume of sameDiskVolumes) {
+        for (const pod of this.findPodsUsing(volume)) volumeByPod.set(pod, volume);
+      }
+    }
+    return { managedAttachments, volumeByPod };
+  }
+
+  /** Syncs the named volume together with all volumes that share its handle. */
+  async syncVolume(name: string): Promise<ReconcileResult> {
+    const { volumes, nodes } = this.informers;
+    const syncedVolume = volumes.get("", name);
+    const csiVolume = syncedVolume && translateToCsi(syncedVolume);
+    if (!syncedVolume || !csiVolume) return undefined;
+
+    const now = this.ctx.clock.now();
+    const { managedAttachments, volumeByPod } = this.findDiskUsage(syncedVolume, csiVolume);
     const pods = [...volumeByPod.keys()];
     if (managedAttachments.length === 0 && pods.length === 0) {
       this.multiAttachReported.delete(csiVolume.uniqueName);
       return undefined;
     }
+
     /** Returns the volume of the first pod that matches, or the synced volume if no pod does. */
     const volumeOfFirstPod = (matches: (pod: Pod) => boolean): PersistentVolume => {
       for (const [pod, volume] of volumeByPod) if (matches(pod)) return volume;
@@ -128,48 +159,54 @@ export class AttachDetach {
     const volumeToAttach = volumeOfFirstPod(
       (pod) => !managedAttachments.some((attachment) => attachment.spec.nodeName === pod.spec.nodeName),
     );
-    for (const attachment of managedAttachments) {
-      if (pods.some((pod) => pod.spec.nodeName === attachment.spec.nodeName))
-        this.unneededSinceByAttachment.delete(nameOf(attachment));
-      else if (!this.unneededSinceByAttachment.has(nameOf(attachment)))
-        this.unneededSinceByAttachment.set(nameOf(attachment), now);
-    }
-    const unneededSince = (attachment: VolumeAttachment): number =>
-      this.unneededSinceByAttachment.get(nameOf(attachment)) ?? now;
+
+    this.trackUnneededAttachments(managedAttachments, pods, now);
     const plan = planAttachments({
       features: this.ctx.release.features,
       volume: volumeToAttach,
       attachable: csiVolume,
       pods,
       attachments: managedAttachments,
-      node: (n) => nodes.get("", n),
-      unneededSince,
+      node: (nodeName) => nodes.get("", nodeName),
+      unneededSince: (attachment) => this.unneededSinceByAttachment.get(nameOf(attachment)) ?? now,
       now,
     });
     for (const attachment of plan.detach) await this.detach(attachment, csiVolume);
     for (const node of plan.attach) await this.attach(volumeUsedOnNode(node), csiVolume, node);
-    // Record the Multi-Attach Event only once per node while its pods wait.
-    const reportedNodes = new Set(
-      [...(this.multiAttachReported.get(csiVolume.uniqueName) ?? [])].filter((node) =>
-        pods.some((pod) => pod.spec.nodeName === node),
-      ),
-    );
-    for (const { node, messages } of plan.blocked) {
-      if (!reportedNodes.has(node))
-        for (const [pod, text] of messages) this.recordEvent(pod, "Warning", "FailedAttachVolume", text);
-      reportedNodes.add(node);
-    }
-    for (const attachment of managedAttachments) reportedNodes.delete(attachment.spec.nodeName);
-    if (reportedNodes.size) this.multiAttachReported.set(csiVolume.uniqueName, reportedNodes);
-    else this.multiAttachReported.delete(csiVolume.uniqueName);
+
+    this.reportMultiAttach(csiVolume, plan.blocked, pods, managedAttachments);
     const nextEventDelays = managedAttachments.map((attachment) =>
       this.reportAttachFailures(attachment, volumeUsedOnNode(attachment.spec.nodeName), csiVolume, pods),
     );
-    const delayMs = Math.min(plan.again ?? Number.POSITIVE_INFINITY, ...nextEventDelays);
-    // If only timeout Events are due, use a periodic timer, which `settle()` does not wait for.
-    return Number.isFinite(delayMs)
-      ? { requeueAfterMs: delayMs, ...(plan.again === undefined ? { periodic: "periodic" as const } : {}) }
-      : undefined;
+    return nextVolumeSync(plan, nextEventDelays);
+  }
+
+  private trackUnneededAttachments(attachments: readonly VolumeAttachment[], pods: readonly Pod[], now: number): void {
+    for (const attachment of attachments) {
+      const name = nameOf(attachment);
+      if (hasPodOnNode(pods, attachment.spec.nodeName)) this.unneededSinceByAttachment.delete(name);
+      else if (!this.unneededSinceByAttachment.has(name)) this.unneededSinceByAttachment.set(name, now);
+    }
+  }
+
+  /** Records the Multi-Attach Event on blocked pods, but only once per node while its pods wait. */
+  private reportMultiAttach(
+    { uniqueName }: AttachableVolume,
+    blocked: AttachPlan["blocked"],
+    pods: readonly Pod[],
+    attachments: readonly VolumeAttachment[],
+  ): void {
+    const previouslyReported = [...(this.multiAttachReported.get(uniqueName) ?? [])];
+    const reportedNodes = new Set(previouslyReported.filter((node) => hasPodOnNode(pods, node)));
+    for (const { node, messages } of blocked) {
+      if (reportedNodes.has(node)) continue;
+      for (const [pod, text] of messages) this.recordEvent(pod, "Warning", "FailedAttachVolume", text);
+      reportedNodes.add(node);
+    }
+
+    for (const attachment of attachments) reportedNodes.delete(attachment.spec.nodeName);
+    if (reportedNodes.size) this.multiAttachReported.set(uniqueName, reportedNodes);
+    else this.multiAttachReported.delete(uniqueName);
   }
 
   private async attach(volume: PersistentVolume, attachable: AttachableVolume, node: string): Promise<void> {
@@ -219,14 +256,10 @@ export class AttachDetach {
       this.timedOutAttempts.delete(name);
       return Number.POSITIVE_INFINITY;
     }
+
     const recordFailure = (cause: string): void => {
-      for (const pod of users)
-        this.recordEvent(
-          pod,
-          "Warning",
-          "FailedAttachVolume",
-          `AttachVolume.Attach failed for volume "${nameOf(volume)}" : ${cause}`,
-        );
+      const text = `AttachVolume.Attach failed for volume "${nameOf(volume)}" : ${cause}`;
+      for (const pod of users) this.recordEvent(pod, "Warning", "FailedAttachVolume", text);
     };
     const error = attachment.status?.attachError;
     const errorFingerprint = `${error?.time} ${error?.message}`;
@@ -234,6 +267,7 @@ export class AttachDetach {
       this.reportedErrors.set(name, errorFingerprint);
       recordFailure(error.message ?? "");
     }
+
     const createdAt = parseTime(attachment.metadata.creationTimestamp) ?? this.ctx.clock.now();
     const now = this.ctx.clock.now();
     let attempt = this.timedOutAttempts.get(name) ?? 0;
@@ -246,21 +280,30 @@ export class AttachDetach {
   }
 
   private async updateVolumesAttached(node: string, change: (attached: string[]) => string[]): Promise<void> {
+    const withChange = (current: Node): Node | undefined => {
+      const listed = current.status?.volumesAttached;
+      const next = planVolumesAttached(listed, change((listed ?? []).map((volume) => volume.name)));
+      if (!next) return undefined;
+      const { volumesAttached: _, ...status } = current.status ?? {};
+      return { ...current, status: next.length ? { ...status, volumesAttached: next } : status };
+    };
     await this.client
       .resource<Node>(NODES)
-      .modify(
-        "",
-        node,
-        (current) => {
-          const listed = current.status?.volumesAttached;
-          const next = planVolumesAttached(listed, change((listed ?? []).map((volume) => volume.name)));
-          if (!next) return undefined;
-          const { volumesAttached: _, ...status } = current.status ?? {};
-          return { ...current, status: next.length ? { ...status, volumesAttached: next } : status };
-        },
-        { subresource: "status" },
-      )
+      .modify("", node, withChange, { subresource: "status" })
       .catch(ignoreErrors(isNotFound));
+  }
+
+  /** Returns the volumes that are attached to the node and are not being detached, by unique name. */
+  private findAttachedVolumes(nodeName: string): Map<string, PersistentVolume> {
+    const attached = new Map<string, PersistentVolume>();
+    for (const attachment of this.informers.attachments.byIndex(BY_NODE, nodeName)) {
+      const volume = this.informers.volumes.get("", attachment.spec.source.persistentVolumeName ?? "");
+      const attachable = volume && translateToCsi(volume);
+      if (!volume || !attachable || !isManaged(attachment, attachable)) continue;
+      const isDetaching = Boolean(attachment.metadata.deletionTimestamp) || this.detaching.has(nameOf(attachment));
+      if (attachment.status?.attached && !isDetaching) attached.set(attachable.uniqueName, volume);
+    }
+    return attached;
   }
 
   /**
@@ -269,43 +312,24 @@ export class AttachDetach {
    */
   async syncNode(name: string): Promise<void> {
     const node = this.informers.nodes.get("", name);
-    const attached = new Map<string, PersistentVolume>();
-    for (const attachment of this.informers.attachments.byIndex(BY_NODE, name)) {
-      const volume = this.informers.volumes.get("", attachment.spec.source.persistentVolumeName ?? "");
-      const attachable = volume && translateToCsi(volume);
-      if (
-        !volume ||
-        !attachable ||
-        !isManaged(attachment, attachable) ||
-        !attachment.status?.attached ||
-        attachment.metadata.deletionTimestamp ||
-        this.detaching.has(nameOf(attachment))
-      )
-        continue;
-      attached.set(attachable.uniqueName, volume);
-    }
+    const attached = this.findAttachedVolumes(name);
     if (!node || !planVolumesAttached(node.status?.volumesAttached, [...attached.keys()])) return;
+
     for (const [uniqueName, volume] of attached) {
-      if (node.status?.volumesAttached?.some((volume) => volume.name === uniqueName)) continue;
-      for (const pod of this.findPodsUsing(volume).filter((pod) => pod.spec.nodeName === name))
-        this.recordEvent(
-          pod,
-          "Normal",
-          "SuccessfulAttachVolume",
-          `AttachVolume.Attach succeeded for volume "${nameOf(volume)}" `,
-        );
+      if (node.status?.volumesAttached?.some((listed) => listed.name === uniqueName)) continue;
+      const podsOnNode = this.findPodsUsing(volume).filter((pod) => pod.spec.nodeName === name);
+      const text = `AttachVolume.Attach succeeded for volume "${nameOf(volume)}" `;
+      for (const pod of podsOnNode) this.recordEvent(pod, "Normal", "SuccessfulAttachVolume", text);
     }
     await this.updateVolumesAttached(name, () => [...attached.keys()]);
   }
 
   /** Forgets an attachment that is gone. */
   forget(attachment: VolumeAttachment): void {
-    for (const collection of [
-      this.unneededSinceByAttachment,
-      this.detaching,
-      this.reportedErrors,
-      this.timedOutAttempts,
-    ])
-      collection.delete(nameOf(attachment));
+    const name = nameOf(attachment);
+    this.unneededSinceByAttachment.delete(name);
+    this.detaching.delete(name);
+    this.reportedErrors.delete(name);
+    this.timedOutAttempts.delete(name);
   }
 }

@@ -99,6 +99,7 @@ export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] 
   const definitions = definitionsOf(kind);
   const root = kind.group ? `/apis/${kind.group}/${kind.version}` : `/api/${kind.version}`;
   const ctx: RouteContext = { kind, definitions, text, root, operations: [] };
+
   const scope = kind.namespaced ? "Namespaced" : "";
   const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
   const scopeParams = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
@@ -107,20 +108,26 @@ export function resourceRoutes(kind: Kind, text: ParamText): OpenApiOperation[] 
   const verbs = kind.verbs ?? ALL_VERBS;
   const collectionTarget: RoutePath = { path: collection, params: scopeParams, gvk, scope };
   const itemTarget: RoutePath = { path: `${collection}/{name}`, params: itemParams, gvk, scope };
+
   addCollectionRoutes(ctx, collectionTarget, verbs);
   addItemRoutes(ctx, itemTarget, verbs, { ref: definitions.object });
-  if (kind.namespaced)
-    addCollectionRoutes(
-      ctx,
-      { path: kind.resource, params: [], gvk, scope: "", suffix: "ForAllNamespaces" },
-      verbs.filter(isListOrWatch),
-    );
+  if (kind.namespaced) {
+    const allNamespacesTarget: RoutePath = {
+      path: kind.resource,
+      params: [],
+      gvk,
+      scope: "",
+      suffix: "ForAllNamespaces",
+    };
+    addCollectionRoutes(ctx, allNamespacesTarget, verbs.filter(isListOrWatch));
+  }
   addSubresourceRoutes(ctx, scopeParams, itemTarget.path);
   return ctx.operations;
 }
 
 const isListOrWatch = (verb: Verb): boolean => verb === "list" || verb === "watch";
 
+/** Adds an operation on the target's path. `noun` is the part of the operation ID that names the resource. */
 function addOperation(
   ctx: RouteContext,
   target: RoutePath,
@@ -267,10 +274,10 @@ function addSubresourceRoutes(ctx: RouteContext, scopeParams: readonly Param[], 
     sub,
     scope,
   });
-  for (const name of [
-    ...(kind.status ? ["status"] : []),
-    ...(kind.views ?? []).map((subresource) => subresource.name),
-  ]) {
+
+  const viewNames = (kind.views ?? []).map((subresource) => subresource.name);
+  if (kind.status) viewNames.unshift("status");
+  for (const name of viewNames) {
     const view = getSubresourceView(kind, name);
     if (view) addItemRoutes(ctx, target(name, ownGvk), view.verbs, { ref: definitions.object });
   }
@@ -280,13 +287,20 @@ function addSubresourceRoutes(ctx: RouteContext, scopeParams: readonly Param[], 
   }
   for (const sub of kind.connect ?? []) {
     const gvk = { group: sub.group ?? kind.group, version: sub.version ?? kind.version, kind: sub.kind };
-    const routePath = target(sub.name, gvk);
-    if (sub.name === "log") addLogRoute(ctx, routePath);
-    else if (CONNECT_METHODS[sub.name] && sub.kind.endsWith("Options")) addConnectRoutes(ctx, routePath);
-    else {
-      const schema = gvkType(gvk.group, gvk.version, gvk.kind);
-      if (schema) addCreateRoute(ctx, routePath, { ref: schema });
-    }
+    addActionRoutes(ctx, sub.name, target(sub.name, gvk));
+  }
+}
+
+/** Adds the operations of a subresource that is not a view of the object, such as `log`, `exec` or `eviction`. */
+function addActionRoutes(ctx: RouteContext, subresource: string, target: RoutePath): void {
+  const { gvk } = target;
+  if (subresource === "log") {
+    addLogRoute(ctx, target);
+  } else if (CONNECT_METHODS[subresource] && gvk.kind.endsWith("Options")) {
+    addConnectRoutes(ctx, target);
+  } else {
+    const schema = gvkType(gvk.group, gvk.version, gvk.kind);
+    if (schema) addCreateRoute(ctx, target, { ref: schema });
   }
 }
 
@@ -313,8 +327,10 @@ function addConnectRoutes(ctx: RouteContext, target: RoutePath): void {
     suffix: "WithPath",
     params: [...target.params, pathParam("path", text("request", "path"))],
   };
-  for (const path of sub === "proxy" ? [target, targetWithSubpath] : [target])
-    for (const method of CONNECT_METHODS[sub] ?? [])
+
+  const paths = sub === "proxy" ? [target, targetWithSubpath] : [target];
+  for (const path of paths) {
+    for (const method of CONNECT_METHODS[sub] ?? []) {
       addOperation(ctx, path, "connect", {
         method,
         verb: "connect",
@@ -324,4 +340,6 @@ function addConnectRoutes(ctx: RouteContext, target: RoutePath): void {
         produces: ["*/*"],
         responses: buildResponses("string", 200),
       });
+    }
+  }
 }

@@ -52,20 +52,24 @@ export async function readConfiguration(
   flags: AdmissionPluginFlags,
   read: (path: string) => Promise<string>,
 ): Promise<AdmissionSettings> {
-  const { plugins } = await decode<AdmissionConfiguration>(text, CONFIGURATION, "failed to read plugin config");
-  // the first entry with the plugin's name counts
+  const { plugins } = await decodeStrictly<AdmissionConfiguration>(text, CONFIGURATION, "failed to read plugin config");
+  /** Returns the text of a plugin's configuration, or "" if it has none or is disabled. */
   const readPluginSettings = async (name: string): Promise<string> => {
-    const { configuration, path } =
-      (isPluginEnabled(name, flags) && plugins?.find((plugin) => plugin.name === name)) || {};
+    if (!isPluginEnabled(name, flags)) return "";
+    // The first entry with the plugin's name counts.
+    const { configuration, path } = plugins?.find((plugin) => plugin.name === name) ?? {};
     if (configuration !== undefined && configuration !== null) return stringifyLossless(configuration);
     return path ? read(path) : "";
   };
-  for (const name of PLUGINS_WITH_UNSUPPORTED_CONFIG)
+
+  for (const name of PLUGINS_WITH_UNSUPPORTED_CONFIG) {
     if (await readPluginSettings(name))
       throw new Error(`mockube does not support a configuration of the admission plugin ${name}`);
+  }
+
   const podSecurityText = await readPluginSettings("PodSecurity");
   if (!podSecurityText) return flags;
-  const { defaults, exemptions } = await decode<PodSecuritySettings>(
+  const { defaults, exemptions } = await decodeStrictly<PodSecuritySettings>(
     podSecurityText,
     POD_SECURITY,
     `couldn't init admission plugin "PodSecurity"`,
@@ -73,11 +77,11 @@ export async function readConfiguration(
   return { ...flags, podSecurity: { defaults, exemptions } };
 }
 
-async function decode<T>(text: string, format: ConfigurationFormat, errorPrefix: string): Promise<T> {
+async function decodeStrictly<T>(text: string, format: ConfigurationFormat, errorPrefix: string): Promise<T> {
   try {
     const { gvk, decode } = await readDocument(text);
-    const missingField = gvk.kind === "" ? "Kind" : gvk.version === "" ? "apiVersion" : undefined;
-    if (missingField) throw new DecodeError(`Object '${missingField}' is missing in '${text}'`);
+    if (gvk.kind === "") throw new DecodeError(`Object 'Kind' is missing in '${text}'`);
+    if (gvk.version === "") throw new DecodeError(`Object 'apiVersion' is missing in '${text}'`);
     if (gvk.kind !== format.kind || !format.apiVersions.includes(apiVersionText(gvk)))
       throw createNotRegisteredError(gvk);
     const { object, strictErrors } = decode(format.schema);

@@ -2,7 +2,7 @@
 import { keyOf } from "../../history/summary.js";
 import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
-import { type MapGroup, ROW } from "./groups.js";
+import { type MapGroup, type MapSection, ROW } from "./groups.js";
 
 /** A storage card without its height, which is always one row. */
 type RowCard = Omit<MapCard, "height">;
@@ -25,27 +25,33 @@ function stackCards(foldedKey: string, keys: readonly string[], top: number): re
     : keys.map((key, i) => ({ key, top: top + i * ROW }));
 }
 
+/** Places the claims of a section's pods, except those already in `placed`, and adds their keys to `placed`. */
+function placeSectionClaims(section: MapSection, namespace: string, placed: Set<string>): RowCard[] {
+  const cards: RowCard[] = [];
+  for (const { slot, top } of section.slots) {
+    for (const [i, { name }] of slot.claims.entries()) {
+      const key = keyOf("PersistentVolumeClaim", namespace, name);
+      if (placed.has(key)) continue;
+      placed.add(key);
+      cards.push({ key, top: top + i * ROW });
+    }
+  }
+  if (section.form === "names" || cards.length === 0) return cards;
+
+  // The section does not list its pods by name, so their claims are folded into one card.
+  const centeredTop = section.top + (section.height - ROW + GAP) / 2;
+  return [{ key: `${section.key} claims`, top: centeredTop, folded: cards.map(({ key }) => key) }];
+}
+
 /** Places the claims that pods refer to, including missing claims. A shared claim goes beside its first pod. */
 function placeClaimsBesidePods(groups: readonly MapGroup[]): {
   readonly cards: readonly RowCard[];
   readonly placed: ReadonlySet<string>;
 } {
-  const cards: RowCard[] = [];
   const placed = new Set<string>();
-  for (const { group, sections } of groups)
-    for (const { key: section, top: sectionTop, height, form, slots } of sections) {
-      const folded: string[] = [];
-      for (const { slot, top } of slots)
-        for (const [i, { name }] of slot.claims.entries()) {
-          const key = keyOf("PersistentVolumeClaim", group.namespace, name);
-          if (placed.has(key)) continue;
-          placed.add(key);
-          if (form === "names") cards.push({ key, top: top + i * ROW });
-          else folded.push(key);
-        }
-      if (folded.length > 0)
-        cards.push({ key: `${section} claims`, top: sectionTop + (height - ROW + GAP) / 2, folded });
-    }
+  const cards = groups.flatMap(({ group, sections }) =>
+    sections.flatMap((section) => placeSectionClaims(section, group.namespace, placed)),
+  );
   return { cards, placed };
 }
 
@@ -58,6 +64,7 @@ export function placeStorage(
   const { cards, placed } = placeClaimsBesidePods(groups);
   const unused = claims.filter(({ key }) => !placed.has(key)).map(({ key }) => key);
   const claimCards = [...cards, ...stackCards("claims", unused, unusedTop)];
+
   const volumeKeyByClaim = new Map(
     claims.map(({ key, claim }) => [key, claim.volume && keyOf("PersistentVolume", "", claim.volume)]),
   );
@@ -66,16 +73,9 @@ export function placeStorage(
     if (folded) return volumes.length > 0 ? [{ key: `${key} volumes`, top, folded: volumes }] : [];
     return volumes.map((volume) => ({ key: volume, top }));
   });
+
   const unboundTop = unusedTop + Math.min(unused.length, MAX_UNUSED_CARDS) * ROW;
-  return {
-    claims: claimCards.map(withHeight),
-    volumes: [
-      ...boundVolumeCards,
-      ...stackCards(
-        "volumes",
-        unbound.map(({ key }) => key),
-        unboundTop,
-      ),
-    ].map(withHeight),
-  };
+  const unboundKeys = unbound.map(({ key }) => key);
+  const volumeCards = [...boundVolumeCards, ...stackCards("volumes", unboundKeys, unboundTop)];
+  return { claims: claimCards.map(withHeight), volumes: volumeCards.map(withHeight) };
 }

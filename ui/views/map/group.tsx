@@ -69,6 +69,7 @@ interface GroupProps {
   readonly of: MapGroup;
   readonly model: ViewModel;
   readonly texts: Texts;
+  /** Folds or unfolds the pods of the workload with this key. */
   readonly onToggle: (key: string) => void;
 }
 
@@ -119,42 +120,49 @@ function Section({
   );
 }
 
-export function Group({ of: box, model, texts, onToggle }: GroupProps) {
-  const { group, policies, reason, fault, causeLines, top, height, sections, canFold } = box;
+/** Renders the workload's name, kind and ready count, and the button that folds its pods. */
+function GroupTitle({ of: { group, reason, sections, canFold }, texts, onToggle }: Omit<GroupProps, "model">) {
   const { key, kind, name, ready, wanted } = group;
   const isStandalonePods = name === "";
   const isFolded = sections.some(({ form }) => form !== "names");
   const isDegraded = reason !== undefined || (wanted !== undefined && ready < wanted);
   return (
-    <li
-      class={fault ? "box broken" : reason?.isStuck ? "box stuck" : "box"}
-      style={{ top: lengthOf(top), height: lengthOf(height) }}
-    >
-      <p class="title">
-        <Icon of={kind} />
-        {isStandalonePods ? <b>{texts.loosePods}</b> : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
-        <small class="note">
-          <span />
-          <span>{!isStandalonePods && kind}</span>
-        </small>
-        {!isStandalonePods && kind !== "CronJob" && (
-          <span class={isDegraded ? "count lacks" : "count"}>
-            {wanted === undefined ? ready : `${ready}/${wanted}`}
-          </span>
-        )}
-        {canFold && (
-          <button
-            type="button"
-            class="fold"
-            tabIndex={-1}
-            aria-expanded={!isFolded}
-            aria-label={isFolded ? texts.unfold : texts.fold}
-            onClick={() => onToggle(key)}
-          >
-            {isFolded ? "▸" : "▾"}
-          </button>
-        )}
-      </p>
+    <p class="title">
+      <Icon of={kind} />
+      {isStandalonePods ? <b>{texts.loosePods}</b> : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
+      <small class="note">
+        <span />
+        <span>{!isStandalonePods && kind}</span>
+      </small>
+      {!isStandalonePods && kind !== "CronJob" && (
+        <span class={isDegraded ? "count lacks" : "count"}>{wanted === undefined ? ready : `${ready}/${wanted}`}</span>
+      )}
+      {canFold && (
+        <button
+          type="button"
+          class="fold"
+          tabIndex={-1}
+          aria-expanded={!isFolded}
+          aria-label={isFolded ? texts.unfold : texts.fold}
+          onClick={() => onToggle(key)}
+        >
+          {isFolded ? "▸" : "▾"}
+        </button>
+      )}
+    </p>
+  );
+}
+
+function boxClass({ fault, reason }: MapGroup): string {
+  if (fault) return "box broken";
+  return reason?.isStuck ? "box stuck" : "box";
+}
+
+export function Group({ of: box, model, texts, onToggle }: GroupProps) {
+  const { policies, reason, fault, causeLines, top, height, sections } = box;
+  return (
+    <li class={boxClass(box)} style={{ top: lengthOf(top), height: lengthOf(height) }}>
+      <GroupTitle of={box} texts={texts} onToggle={onToggle} />
       <AllowedSources of={policies} texts={texts} />
       {(fault || reason) && (
         <p

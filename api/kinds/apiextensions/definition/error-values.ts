@@ -12,17 +12,20 @@ import type { DefinitionVersion } from "./spec.js";
 type Formatter = (value: unknown) => unknown;
 
 /** Describes a struct field: its Go name, its JSON name, the value to print if it is missing, and its formatter. */
-type GoField = readonly [go: string, json: string, zero?: unknown, show?: Formatter];
+type GoField = readonly [goName: string, jsonName: string, zero?: unknown, format?: Formatter];
 
-const structFormatter =
-  (fields: readonly GoField[]): Formatter =>
-  (value) =>
-    Object.fromEntries(
-      fields.map(([goName, json, zero = null, show]) => {
-        const item = (value as Record<string, unknown>)[json] ?? undefined;
-        return [goName, item === undefined ? zero : show ? show(item) : item];
-      }),
-    );
+function structFormatter(fields: readonly GoField[]): Formatter {
+  return (value) => {
+    const struct: Record<string, unknown> = {};
+    for (const [goName, jsonName, zero = null, format] of fields) {
+      const item = (value as Record<string, unknown>)[jsonName];
+      if (item === undefined || item === null) struct[goName] = zero;
+      else struct[goName] = format ? format(item) : item;
+    }
+    return struct;
+  };
+}
+
 const listOf =
   (formatItem: Formatter): Formatter =>
   (value) =>
@@ -40,13 +43,18 @@ const mapOf =
  * Formats a nested schema. `SCHEMA` is recursive and is defined below, so this wrapper looks it up only when called.
  */
 const formatSchema: Formatter = (value) => SCHEMA(value);
+
 /** Returns a formatter for a Go struct that holds either a schema or a list. `field` is the Go name of the list. */
-const schemaOrList =
-  (field: string): Formatter =>
-  (value) =>
-    Array.isArray(value)
-      ? { Schema: null, [field]: value.map(field === "Property" ? String : formatSchema) }
-      : { Schema: value === null ? null : formatSchema(value), [field]: null };
+function schemaOrList(field: string, formatItem: Formatter): Formatter {
+  return (value) => {
+    if (Array.isArray(value)) return { Schema: null, [field]: value.map(formatItem) };
+    return { Schema: value === null ? null : formatSchema(value), [field]: null };
+  };
+}
+
+const formatItems = schemaOrList("JSONSchemas", formatSchema);
+const formatDependency = schemaOrList("Property", String);
+
 /** Formats a Go union of a schema or a boolean, such as `additionalProperties`. */
 const schemaOrBoolean: Formatter = (value) =>
   typeof value === "boolean" ? { Allows: value, Schema: null } : { Allows: true, Schema: formatSchema(value) };
@@ -58,6 +66,11 @@ const RULE = structFormatter([
   ["Reason", "reason"],
   ["FieldPath", "fieldPath", ""],
   ["OptionalOldSelf", "optionalOldSelf"],
+]);
+
+const EXTERNAL_DOCS = structFormatter([
+  ["Description", "description", ""],
+  ["URL", "url", ""],
 ]);
 
 export const SCHEMA_FIELDS: readonly GoField[] = [
@@ -85,7 +98,7 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["MaxProperties", "maxProperties"],
   ["MinProperties", "minProperties"],
   ["Required", "required"],
-  ["Items", "items", null, schemaOrList("JSONSchemas")],
+  ["Items", "items", null, formatItems],
   ["AllOf", "allOf", null, listOf(formatSchema)],
   ["OneOf", "oneOf", null, listOf(formatSchema)],
   ["AnyOf", "anyOf", null, listOf(formatSchema)],
@@ -93,18 +106,10 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
   ["Properties", "properties", null, mapOf(formatSchema)],
   ["AdditionalProperties", "additionalProperties", null, schemaOrBoolean],
   ["PatternProperties", "patternProperties", null, mapOf(formatSchema)],
-  ["Dependencies", "dependencies", null, mapOf(schemaOrList("Property"))],
+  ["Dependencies", "dependencies", null, mapOf(formatDependency)],
   ["AdditionalItems", "additionalItems", null, schemaOrBoolean],
   ["Definitions", "definitions", null, mapOf(formatSchema)],
-  [
-    "ExternalDocs",
-    "externalDocs",
-    null,
-    structFormatter([
-      ["Description", "description", ""],
-      ["URL", "url", ""],
-    ]),
-  ],
+  ["ExternalDocs", "externalDocs", null, EXTERNAL_DOCS],
   ["Example", "example", null, sortKeysDeep],
   ["XPreserveUnknownFields", "x-kubernetes-preserve-unknown-fields"],
   ["XEmbeddedResource", "x-kubernetes-embedded-resource", false],
@@ -116,6 +121,26 @@ export const SCHEMA_FIELDS: readonly GoField[] = [
 ];
 const SCHEMA = structFormatter(SCHEMA_FIELDS);
 
+const SCALE = structFormatter([
+  ["SpecReplicasPath", "specReplicasPath", ""],
+  ["StatusReplicasPath", "statusReplicasPath", ""],
+  ["LabelSelectorPath", "labelSelectorPath"],
+]);
+
+const SUBRESOURCES = structFormatter([
+  ["Status", "status"],
+  ["Scale", "scale", null, SCALE],
+]);
+
+const PRINTER_COLUMN = structFormatter([
+  ["Name", "name", ""],
+  ["Type", "type", ""],
+  ["Format", "format", ""],
+  ["Description", "description", ""],
+  ["Priority", "priority", 0],
+  ["JSONPath", "jsonPath", ""],
+]);
+
 const VERSION = structFormatter([
   ["Name", "name", ""],
   ["Served", "served", false],
@@ -123,46 +148,15 @@ const VERSION = structFormatter([
   ["Deprecated", "deprecated", false],
   ["DeprecationWarning", "deprecationWarning"],
   ["Schema", "schema", null, structFormatter([["OpenAPIV3Schema", "openAPIV3Schema", null, formatSchema]])],
-  [
-    "Subresources",
-    "subresources",
-    null,
-    structFormatter([
-      ["Status", "status"],
-      [
-        "Scale",
-        "scale",
-        null,
-        structFormatter([
-          ["SpecReplicasPath", "specReplicasPath", ""],
-          ["StatusReplicasPath", "statusReplicasPath", ""],
-          ["LabelSelectorPath", "labelSelectorPath"],
-        ]),
-      ],
-    ]),
-  ],
-  [
-    "AdditionalPrinterColumns",
-    "additionalPrinterColumns",
-    null,
-    listOf(
-      structFormatter([
-        ["Name", "name", ""],
-        ["Type", "type", ""],
-        ["Format", "format", ""],
-        ["Description", "description", ""],
-        ["Priority", "priority", 0],
-        ["JSONPath", "jsonPath", ""],
-      ]),
-    ),
-  ],
+  ["Subresources", "subresources", null, SUBRESOURCES],
+  ["AdditionalPrinterColumns", "additionalPrinterColumns", null, listOf(PRINTER_COLUMN)],
   ["SelectableFields", "selectableFields", null, listOf(structFormatter([["JSONPath", "jsonPath", ""]]))],
 ]);
 
 export const printSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));
 /** Formats `items`, which is either a schema or a list of schemas, for an error message. */
 export const printItems = (value: JSONSchemaProps["items"]): PrintedValue =>
-  new PrintedValue(goJson(schemaOrList("JSONSchemas")(value)));
+  new PrintedValue(goJson(formatItems(value)));
 export const printRule = (rule: ValidationRule): PrintedValue => new PrintedValue(goJson(RULE(rule)));
 export const printVersions = (versions: readonly DefinitionVersion[]): PrintedValue =>
   new PrintedValue(goJson(versions.map(VERSION)));

@@ -46,6 +46,15 @@ function nonAtomicExtension(item: JSONSchemaProps | undefined): string | undefin
 export const hasNonAtomicSet = (schema: JSONSchemaProps): boolean =>
   schema["x-kubernetes-list-type"] === "set" && nonAtomicExtension(itemOf(schema)) !== undefined;
 
+function validateSetItem(item: JSONSchemaProps | undefined, path: string, errors: FieldError[]): void {
+  const extension = nonAtomicExtension(item);
+  if (!extension) return;
+  // As upstream, the error shows the list type even if the map type is at fault.
+  const badValue = item?.["x-kubernetes-list-type"];
+  const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
+  errors.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));
+}
+
 export function validateListType(
   schema: JSONSchemaProps,
   path: string,
@@ -53,21 +62,14 @@ export function validateListType(
   errors: FieldError[],
 ): void {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [], type } = schema;
-  const item = itemOf(schema);
   if (listType !== undefined) {
     requireType(schema, path, "array", "x-kubernetes-list-type", errors);
-    const extension =
-      requireAtomicSetItems && type === "array" && listType === "set" ? nonAtomicExtension(item) : undefined;
-    if (extension) {
-      // As upstream, the error shows the list type even if the map type is at fault.
-      const badValue = item?.["x-kubernetes-list-type"];
-      const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
-      errors.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));
-    }
+    if (requireAtomicSetItems && type === "array" && listType === "set") validateSetItem(itemOf(schema), path, errors);
     const supported = ["atomic", "set", "map"];
     if (!supported.includes(listType))
       errors.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, supported));
   }
+
   if (keys.length > 0 && listType !== "map") {
     const text = "must be map if x-kubernetes-list-map-keys is non-empty";
     errors.push(
@@ -83,38 +85,35 @@ export function validateListType(
  * Validates a list of type `map`. Its items must be objects, and its keys must name distinct scalar properties of them.
  */
 function validateMapList(schema: JSONSchemaProps, path: string, keys: readonly string[], errors: FieldError[]): void {
-  const fieldPath = `${path}.x-kubernetes-list-map-keys`;
+  if (keys.length === 0)
+    errors.push(required(`${path}.x-kubernetes-list-map-keys`, "must not be empty if x-kubernetes-list-type is map"));
+
   const item = itemOf(schema);
-  if (keys.length === 0) errors.push(required(fieldPath, "must not be empty if x-kubernetes-list-type is map"));
-  if (schema.items === undefined)
+  if (schema.items === undefined) {
     errors.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
-  else if (!item)
-    errors.push(
-      invalid(
-        `${path}.items`,
-        printItems(schema.items),
-        "must only have a single schema if x-kubernetes-list-type is map",
-      ),
-    );
-  else if (item.type !== "object")
-    errors.push(
-      invalid(`${path}.items.type`, item.type ?? "", "must be object if parent array's x-kubernetes-list-type is map"),
-    );
-  if (item?.type !== "object") return;
+  } else if (!item) {
+    const text = "must only have a single schema if x-kubernetes-list-type is map";
+    errors.push(invalid(`${path}.items`, printItems(schema.items), text));
+  } else if (item.type !== "object") {
+    const text = "must be object if parent array's x-kubernetes-list-type is map";
+    errors.push(invalid(`${path}.items.type`, item.type ?? "", text));
+  } else {
+    validateMapListKeys(item, path, keys, errors);
+  }
+}
+
+function validateMapListKeys(item: JSONSchemaProps, path: string, keys: readonly string[], errors: FieldError[]): void {
+  const fieldPath = `${path}.x-kubernetes-list-map-keys`;
   const seen = new Set<string>();
   const badValue = new PrintedValue(goJson(keys));
   for (const key of keys) {
-    const { type } = item.properties?.[key] ?? {};
-    if (!item.properties?.[key])
+    const property = item.properties?.[key];
+    if (!property) {
       errors.push(invalid(fieldPath, badValue, "entries must all be names of item properties"));
-    else if (type === "array" || type === "object")
-      errors.push(
-        invalid(
-          `${path}.items.properties[${key}].type`,
-          item.type,
-          "must be a scalar type if parent array's x-kubernetes-list-type is map",
-        ),
-      );
+    } else if (property.type === "array" || property.type === "object") {
+      const text = "must be a scalar type if parent array's x-kubernetes-list-type is map";
+      errors.push(invalid(`${path}.items.properties[${key}].type`, item.type, text));
+    }
     if (seen.has(key)) errors.push(invalid(fieldPath, badValue, "must not contain duplicate entries"));
     seen.add(key);
   }
@@ -131,7 +130,9 @@ export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldE
   const errors: FieldError[] = [];
   if (item.nullable)
     errors.push(forbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${listType}`));
-  for (const key of listType === "map" ? keys : []) {
+  if (listType === "set") return errors;
+
+  for (const key of keys) {
     const property = item.properties?.[key];
     if (!property) continue;
     const propertyPath = `${path}.items.properties[${key}]`;

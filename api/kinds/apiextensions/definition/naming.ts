@@ -17,17 +17,16 @@ interface Naming {
   readonly condition: DefinitionCondition;
 }
 
-/**
- * Computes a CRD's accepted names and its NamesAccepted condition, or returns undefined if they are up to date.
- * `listCRDs` may include CRDs of other groups, which are ignored.
- */
-export function nameDefinition(
-  definition: CustomResourceDefinition,
-  listCRDs: () => Iterable<CustomResourceDefinition>,
-): Naming | undefined {
+type NameConflict = Pick<DefinitionCondition, "reason" | "message">;
+
+/** The names that a CRD requests and that are already accepted for a CRD of its group. */
+interface UsedCrdNames {
+  readonly usedResourceNames: ReadonlySet<string>;
+  readonly usedKindNames: ReadonlySet<string>;
+}
+
+function findUsedNames(definition: CustomResourceDefinition, peers: Iterable<CustomResourceDefinition>): UsedCrdNames {
   const requested: CustomResourceDefinitionNames = definition.spec.names;
-  const accepted = acceptedOf(definition);
-  if (semanticEqual(requested, accepted)) return undefined;
   // A group can have hundreds of CRDs, so collect only the names that could conflict with this CRD.
   const requestedNames = new Set([
     requested.plural,
@@ -36,19 +35,33 @@ export function nameDefinition(
     requested.listKind,
     ...(requested.shortNames ?? []),
   ]);
+  const addRequested = (usedNames: Set<string>, names: readonly string[]): void => {
+    for (const name of names) {
+      if (requestedNames.has(name)) usedNames.add(name);
+    }
+  };
+
   const usedResourceNames = new Set<string>();
   const usedKindNames = new Set<string>();
-  for (const peer of listCRDs()) {
+  for (const peer of peers) {
     if (peer.spec.group !== definition.spec.group) continue;
     const { plural, singular = "", shortNames = [], kind, listKind = "" } = acceptedOf(peer);
-    for (const name of [plural, singular, ...shortNames]) if (requestedNames.has(name)) usedResourceNames.add(name);
-    for (const name of [kind, listKind]) if (requestedNames.has(name)) usedKindNames.add(name);
+    addRequested(usedResourceNames, [plural, singular, ...shortNames]);
+    addRequested(usedKindNames, [kind, listKind]);
   }
+  return { usedResourceNames, usedKindNames };
+}
 
-  // Start from the accepted names, and take each requested name that is free. Only the last conflict is reported.
+const inUseMessage = (name: string): string => `${quote(name)} is already in use`;
+
+/** Starts from the accepted names, and takes each requested name that is free. Only the last conflict is reported. */
+function claimFreeNames(
+  requested: CustomResourceDefinitionNames,
+  accepted: CustomResourceDefinitionNames,
+  { usedResourceNames, usedKindNames }: UsedCrdNames,
+): { acceptedNames: CustomResourceDefinitionNames; conflict: NameConflict | undefined } {
   const names: Record<string, unknown> = { ...accepted };
-  let conflict: Pick<DefinitionCondition, "reason" | "message"> | undefined;
-  const inUseMessage = (name: string): string => `${quote(name)} is already in use`;
+  let conflict: NameConflict | undefined;
   const claimName = (
     field: "plural" | "singular" | "kind" | "listKind",
     reason: string,
@@ -58,6 +71,7 @@ export function nameDefinition(
     if (name !== (accepted[field] ?? "") && usedNames.has(name)) conflict = { reason, message: inUseMessage(name) };
     else names[field] = requested[field];
   };
+
   claimName("plural", "PluralConflict", usedResourceNames);
   claimName("singular", "SingularConflict", usedResourceNames);
   const conflictingShortNames = new Set(
@@ -74,13 +88,26 @@ export function nameDefinition(
   const acceptedNames = Object.fromEntries(
     Object.entries(names).filter(([, name]) => name !== undefined),
   ) as unknown as CustomResourceDefinitionNames;
+  return { acceptedNames, conflict };
+}
+
+/**
+ * Computes a CRD's accepted names and its NamesAccepted condition, or returns undefined if they are up to date.
+ * `listCRDs` may include CRDs of other groups, which are ignored.
+ */
+export function nameDefinition(
+  definition: CustomResourceDefinition,
+  listCRDs: () => Iterable<CustomResourceDefinition>,
+): Naming | undefined {
+  const requested: CustomResourceDefinitionNames = definition.spec.names;
+  const accepted = acceptedOf(definition);
+  if (semanticEqual(requested, accepted)) return undefined;
+
+  const { acceptedNames, conflict } = claimFreeNames(requested, accepted, findUsedNames(definition, listCRDs()));
   const condition: DefinitionCondition = conflict
     ? { type: "NamesAccepted", status: "False", ...conflict }
     : { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" };
-  if (
-    reflectEqual(acceptedNames, accepted) &&
-    isEquivalentCondition(conditionOf(definition, "NamesAccepted"), condition)
-  )
-    return undefined;
-  return { acceptedNames, condition };
+  const isUpToDate =
+    reflectEqual(acceptedNames, accepted) && isEquivalentCondition(conditionOf(definition, "NamesAccepted"), condition);
+  return isUpToDate ? undefined : { acceptedNames, condition };
 }

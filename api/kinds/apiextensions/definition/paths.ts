@@ -10,13 +10,14 @@ import type {
   SelectableField,
 } from "../../schema/api/apiextensions.v1.js";
 import { fieldPath } from "../field-path.js";
-import { toStructural } from "../structural.js";
+import { type Structural, toStructural } from "../structural.js";
 import { findUnsupportedField } from "./structure.js";
 
 export const MAX_SELECTABLE = 8;
 
 const COLUMN_TYPES = ["boolean", "date", "integer", "number", "string"];
 const COLUMN_FORMATS = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
+const SELECTABLE_TYPES = ["string", "boolean", "integer"];
 
 const validateSimplePath = (path: string, value: string): FieldError[] =>
   value.startsWith(".") ? [] : [invalid(path, value, "must be a simple json path starting with .")];
@@ -36,26 +37,60 @@ export function validateColumn(column: Partial<CustomResourceColumnDefinition>, 
   ];
 }
 
+/** Validates the JSON path of a replica count, which must be under `root`. */
+function validateReplicasPath(jsonPath: string, root: ".spec" | ".status", path: string): FieldError[] {
+  if (jsonPath === "") return [required(path)];
+  const errors = validateSimplePath(path, jsonPath);
+  if (errors.length > 0) return errors;
+  return jsonPath.startsWith(`${root}.`) ? [] : [invalid(path, jsonPath, `should be a json path under ${root}`)];
+}
+
+function validateLabelSelectorPath(jsonPath: string, path: string): FieldError[] {
+  if (jsonPath === "") return [];
+  const errors = validateSimplePath(path, jsonPath);
+  if (errors.length > 0) return errors;
+  if (/^\.(spec|status)\./.test(jsonPath)) return [];
+  return [invalid(path, typed(jsonPath), "should be a json path under either .spec or .status")];
+}
+
 export function validateSubresources(subresources: CustomResourceSubresources | undefined, path: string): FieldError[] {
   const { scale } = subresources ?? {};
   if (!scale) return [];
-  const replicaPathErrors: FieldError[] = [];
-  const validateScalePath = (field: "specReplicasPath" | "statusReplicasPath", root: string): void => {
-    const fieldPath = `${path}.scale.${field}`;
-    const value = scale[field] ?? "";
-    const errors = value === "" ? [required(fieldPath)] : validateSimplePath(fieldPath, value);
-    if (errors.length === 0 && !value.startsWith(`${root}.`))
-      errors.push(invalid(fieldPath, value, `should be a json path under ${root}`));
-    replicaPathErrors.push(...errors);
-  };
-  validateScalePath("specReplicasPath", ".spec");
-  validateScalePath("statusReplicasPath", ".status");
-  const selector = scale.labelSelectorPath ?? "";
-  const fieldPath = `${path}.scale.labelSelectorPath`;
-  const errors = selector === "" ? [] : validateSimplePath(fieldPath, selector);
-  if (selector !== "" && errors.length === 0 && !/^\.(spec|status)\./.test(selector))
-    errors.push(invalid(fieldPath, typed(selector), "should be a json path under either .spec or .status"));
-  return [...replicaPathErrors, ...errors];
+  return [
+    ...validateReplicasPath(scale.specReplicasPath ?? "", ".spec", `${path}.scale.specReplicasPath`),
+    ...validateReplicasPath(scale.statusReplicasPath ?? "", ".status", `${path}.scale.statusReplicasPath`),
+    ...validateLabelSelectorPath(scale.labelSelectorPath ?? "", `${path}.scale.labelSelectorPath`),
+  ];
+}
+
+/** Validates one selectable field, and adds its canonical path to `seen` in order to detect duplicates. */
+function validateSelectableField(
+  jsonPath: string,
+  root: Structural,
+  errorPath: string,
+  seen: Set<string>,
+): FieldError[] {
+  if (jsonPath === "") return [required(errorPath)];
+  const resolved = fieldPath(jsonPath, root, false);
+  if ("error" in resolved) return [invalid(errorPath, jsonPath, `is an invalid path: ${resolved.error}`)];
+
+  const errors: FieldError[] = [];
+  const [first] = resolved.steps;
+  if (first?.name === "metadata" && !first.key)
+    errors.push(invalid(errorPath, jsonPath, "must not point to fields in metadata"));
+  if (!SELECTABLE_TYPES.includes(resolved.schema?.props.type ?? ""))
+    errors.push(
+      invalid(
+        errorPath,
+        jsonPath,
+        "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.",
+      ),
+    );
+
+  const canonicalPath = resolved.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
+  if (seen.has(canonicalPath)) errors.push(duplicate(errorPath, jsonPath));
+  seen.add(canonicalPath);
+  return errors;
 }
 
 /**
@@ -68,36 +103,14 @@ export function validateSelectableFields(
   allowTooMany: boolean,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  const seen = new Set<string>();
   const error = findUnsupportedField(schema);
   // Upstream panics on an unsupported schema. Use an empty schema instead, so that the paths are reported as missing.
   const root = toStructural(error === undefined ? schema : {});
   if (error !== undefined) errors.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", error));
+
+  const seen = new Set<string>();
   for (const [i, { jsonPath = "" }] of fields.entries()) {
-    const errorPath = `${path}[${i}].jsonPath`;
-    if (jsonPath === "") {
-      errors.push(required(errorPath));
-      continue;
-    }
-    const resolved = fieldPath(jsonPath, root, false);
-    if ("error" in resolved) {
-      errors.push(invalid(errorPath, jsonPath, `is an invalid path: ${resolved.error}`));
-      continue;
-    }
-    const [first] = resolved.steps;
-    if (first?.name === "metadata" && !first.key)
-      errors.push(invalid(errorPath, jsonPath, "must not point to fields in metadata"));
-    if (!["string", "boolean", "integer"].includes(resolved.schema?.props.type ?? ""))
-      errors.push(
-        invalid(
-          errorPath,
-          jsonPath,
-          "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.",
-        ),
-      );
-    const canonicalPath = resolved.steps.map(({ name, key }) => (key ? `[${name}]` : `.${name}`)).join("");
-    if (seen.has(canonicalPath)) errors.push(duplicate(errorPath, jsonPath));
-    seen.add(canonicalPath);
+    errors.push(...validateSelectableField(jsonPath, root, `${path}[${i}].jsonPath`, seen));
   }
   if (seen.size > MAX_SELECTABLE && !allowTooMany) errors.push(tooMany(path, seen.size, MAX_SELECTABLE));
   return errors;

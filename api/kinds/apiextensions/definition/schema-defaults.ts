@@ -15,13 +15,13 @@ import { validateDefault } from "../rules/validate.js";
 import type { Structural } from "../structural.js";
 import { isPlain } from "./walk.js";
 
-/**
- * Context for a default inside a resource's metadata, kind or apiVersion. `schema` is the resource's schema, and
- * `wrapInParents` wraps a value in an otherwise empty resource.
- */
-interface MetadataContext {
-  readonly schema: Structural;
+/** The position of a schema node in the nearest enclosing resource. */
+interface PositionInResource {
+  readonly resourceSchema: Structural;
+  /** Builds an otherwise empty resource that has the value at this position. */
   readonly wrapInParents: (value: unknown) => unknown;
+  /** Whether the node is inside the resource's metadata, kind or apiVersion. */
+  readonly inMetadata: boolean;
 }
 
 const META_FIELDS = new Set(["metadata", "apiVersion", "kind"]);
@@ -31,95 +31,82 @@ const asResource = (schema: Structural): Structural =>
     ? schema
     : { ...schema, props: { ...schema.props, "x-kubernetes-embedded-resource": true } };
 
-const withPathPrefix = (error: FieldError, path: string): FieldError => {
+function withPathPrefix(error: FieldError, path: string): FieldError {
+  // An error about the value itself has the path `<nil>`.
   const subPath = error.field === "<nil>" ? "" : error.field;
-  return {
-    ...error,
-    field: path === "" ? subPath : subPath === "" || subPath.startsWith("[") ? path + subPath : `${path}.${subPath}`,
-  };
-};
+  const needsDot = path !== "" && subPath !== "" && !subPath.startsWith("[");
+  return { ...error, field: needsDot ? `${path}.${subPath}` : path + subPath };
+}
 
 /** Validates the metadata of the resources embedded in the value at `path`. */
 function metadataErrors(value: unknown, schema: Structural, path: string): FieldError[] {
-  const { fault: error } = coerceEmbedded(value as JsonMap, schema, readTypedMetadata);
-  return (error ? [error] : validateEmbedded(value as JsonMap, schema)).map((error) => withPathPrefix(error, path));
+  const { fault } = coerceEmbedded(value as JsonMap, schema, readTypedMetadata);
+  const errors = fault ? [fault] : validateEmbedded(value as JsonMap, schema);
+  return errors.map((error) => withPathPrefix(error, path));
 }
 
 const ruleErrors = (value: unknown, schema: Structural, path: string): FieldError[] =>
   validateDefault(schema, value).map((error) => withPathPrefix(error, path));
 
-/**
- * Validates one default in stages, stopping at the first that fails: embedded metadata, the schema, then CEL rules.
- * `metadata` is set if the default is itself inside a resource's metadata.
- */
+/** Checks that a default inside a resource's metadata results in valid metadata. */
+function metadataDefaultErrors(value: unknown, path: string, position: PositionInResource): FieldError[] {
+  const resource = position.wrapInParents(cloneJson(value));
+  const texts = metadataErrors(resource, position.resourceSchema, "").map(
+    (error) => `${error.field}: ${error.message}`,
+  );
+  if (texts.length === 0) return [];
+  const details = texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`;
+  return [invalid(path, printValue(value), `must result in valid metadata: ${details}`)];
+}
+
+/** Validates one default in stages, stopping at the first that fails: embedded metadata, the schema, then CEL rules. */
 function defaultErrors(
   schema: Structural,
   path: string,
   rejectUnknownFields: boolean,
-  metadata: MetadataContext | undefined,
+  position: PositionInResource,
 ): FieldError[] {
   const value = cloneJson(schema.props.default);
   const unknownFieldErrors: FieldError[] = [];
-  if (metadata) {
-    const texts = metadataErrors(metadata.wrapInParents(cloneJson(value)), metadata.schema, "").map(
-      (error) => `${error.field}: ${error.message}`,
-    );
-    if (texts.length > 0)
-      return [
-        invalid(
-          path,
-          printValue(value),
-          `must result in valid metadata: ${texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`}`,
-        ),
-      ];
-  } else {
-    if (rejectUnknownFields && unknownFields(cloneJson(value), schema).length > 0)
-      unknownFieldErrors.push(invalid(path, printValue(value), "must not have unknown fields"));
-    const errors = metadataErrors(value, schema, path);
-    if (errors.length > 0) return [...unknownFieldErrors, ...errors];
-  }
-  const errors = validateSchema(value, { ...schema, props: defaultsSchema(schema.props) }, undefined, path);
-  return [...unknownFieldErrors, ...(errors.length > 0 ? errors : ruleErrors(value, schema, path))];
+  if (!position.inMetadata && rejectUnknownFields && unknownFields(cloneJson(value), schema).length > 0)
+    unknownFieldErrors.push(invalid(path, printValue(value), "must not have unknown fields"));
+
+  let errors = position.inMetadata ? metadataDefaultErrors(value, path, position) : metadataErrors(value, schema, path);
+  if (errors.length === 0)
+    errors = validateSchema(value, { ...schema, props: defaultsSchema(schema.props) }, undefined, path);
+  if (errors.length === 0) errors = ruleErrors(value, schema, path);
+  return [...unknownFieldErrors, ...errors];
 }
+
+const topOfResource = (resourceSchema: Structural): PositionInResource => ({
+  resourceSchema,
+  wrapInParents: withTypeMeta,
+  inMetadata: false,
+});
 
 /** Validates all defaults in a structural schema. */
 export function validateDefaults(root: Structural, path: string, rejectUnknownFields: boolean): FieldError[] {
   const errors: FieldError[] = [];
-  // `resource` is the schema of the nearest enclosing resource. `wrapInParents` builds such a resource, with the given
-  // value at the current path.
-  const visit = (
-    schema: Structural,
-    fieldPath: string,
-    resource: Structural,
-    wrapInParents: MetadataContext["wrapInParents"],
-    inMetadata: boolean,
-  ): void => {
+  const visit = (schema: Structural, fieldPath: string, outerPosition: PositionInResource): void => {
     const isResource = schema.props["x-kubernetes-embedded-resource"] === true;
-    const [resourceSchema, wrap] = isResource ? [schema, withTypeMeta] : [resource, wrapInParents];
-    const isInsideMetadata = inMetadata && !isResource;
+    const position = isResource ? topOfResource(schema) : outerPosition;
     if (hasDefault(schema))
-      errors.push(
-        ...defaultErrors(
-          schema,
-          `${fieldPath}.default`,
-          rejectUnknownFields,
-          isInsideMetadata ? { schema: resourceSchema, wrapInParents: wrap } : undefined,
-        ),
-      );
+      errors.push(...defaultErrors(schema, `${fieldPath}.default`, rejectUnknownFields, position));
+
     // Map value schemas (`additionalProperties`) are not checked for defaults.
+    const { resourceSchema, wrapInParents, inMetadata } = position;
     if (schema.items)
-      visit(schema.items, `${fieldPath}.items`, resourceSchema, (value) => wrap([value]), isInsideMetadata);
-    for (const [name, property] of schema.properties)
-      if (!isPlain(property.props))
-        visit(
-          property,
-          `${fieldPath}.properties[${name}]`,
-          resourceSchema,
-          (value) => wrap({ [name]: value }),
-          isInsideMetadata || (isResource && META_FIELDS.has(name)),
-        );
+      visit(schema.items, `${fieldPath}.items`, { ...position, wrapInParents: (value) => wrapInParents([value]) });
+    for (const [name, property] of schema.properties) {
+      if (isPlain(property.props)) continue;
+      visit(property, `${fieldPath}.properties[${name}]`, {
+        resourceSchema,
+        wrapInParents: (value) => wrapInParents({ [name]: value }),
+        inMetadata: inMetadata || (isResource && META_FIELDS.has(name)),
+      });
+    }
   };
-  visit(asResource(root), path, root, withTypeMeta, false);
+  visit(asResource(root), path, topOfResource(root));
   return errors;
 }
 

@@ -29,6 +29,12 @@ interface SchemaPosition {
   readonly noDefaultReason: string | undefined;
 }
 
+interface PositionedSchema {
+  readonly schema: JSONSchemaProps;
+  readonly path: string;
+  readonly position: SchemaPosition;
+}
+
 export const KNOWN_TYPES = ["array", "boolean", "integer", "number", "object", "string"];
 const META_FIELDS = ["metadata", "kind", "apiVersion"];
 
@@ -36,15 +42,15 @@ const isNonEmpty = (value: object | undefined): boolean => value !== undefined &
 
 /** Validates one schema node, excluding its children. Source: specStandardValidatorV3. */
 function validateNode(
-  schema: JSONSchemaProps,
-  path: string,
-  { inMetadata, noDefaultReason }: SchemaPosition,
+  { schema, path, position: { inMetadata, noDefaultReason } }: PositionedSchema,
   strict: SchemaStrictness,
   errors: FieldError[],
 ): void {
   const { type = "", items } = schema;
-  const forbid = (field: keyof JSONSchemaProps, text = `${field} is not supported`): number =>
+  const forbid = (field: keyof JSONSchemaProps, text = `${field} is not supported`): void => {
     errors.push(forbidden(`${path}.${field}`, text));
+  };
+
   if (strict.requireKnownTypes && type !== "" && !KNOWN_TYPES.includes(type))
     errors.push(notSupportedText(`${path}.type`, type, KNOWN_TYPES));
   if (schema.default !== undefined && noDefaultReason !== undefined)
@@ -63,63 +69,84 @@ function validateNode(
     forbid("uniqueItems", "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
 }
 
+function validateAdditionalProperties({ schema, path }: PositionedSchema, errors: FieldError[]): void {
+  const { additionalProperties: additional, properties } = schema;
+  if (additional !== undefined && additional !== true && isNonEmpty(properties))
+    errors.push(forbidden(`${path}.additionalProperties`, "additionalProperties and properties are mutual exclusive"));
+}
+
+/** Validates the `x-kubernetes-*` fields of one schema node. */
+function validateExtensions({ schema, path }: PositionedSchema, strict: SchemaStrictness, errors: FieldError[]): void {
+  if (schema["x-kubernetes-preserve-unknown-fields"] === false)
+    errors.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
+  validateMapType(schema, path, errors);
+  validateListType(schema, path, strict.requireAtomicSets, errors);
+  if (strict.requireValidMergeKeys) errors.push(...validateMergeKeys(schema, path));
+  validateRuleTexts(schema, path, errors);
+}
+
+/** Lists the schemas of an object's fields, from `additionalProperties` and `properties`. */
+function fieldSchemas({ schema, path, position }: PositionedSchema): PositionedSchema[] {
+  const { additionalProperties: additional, properties = {} } = schema;
+  const children: PositionedSchema[] = [];
+  if (typeof additional === "object") {
+    const noDefaultReason = position.inMetadata
+      ? "inside additionalProperties applying to object metadata"
+      : position.noDefaultReason;
+    children.push({
+      schema: additional,
+      path: `${path}.additionalProperties`,
+      position: { ...position, root: false, noDefaultReason },
+    });
+  }
+
+  const isResource = position.root || schema["x-kubernetes-embedded-resource"] === true;
+  for (const [name, property] of Object.entries(properties)) {
+    if (isPlain(property)) continue;
+    const isMetaField = isResource && META_FIELDS.includes(name);
+    const noDefaultReason = isMetaField && position.root ? `in top-level ${name}` : position.noDefaultReason;
+    children.push({
+      schema: property,
+      path: `${path}.properties[${name}]`,
+      position: { root: false, inMetadata: position.inMetadata || isMetaField, noDefaultReason },
+    });
+  }
+  return children;
+}
+
+/** Lists the subschemas that inherit their parent's position: all except those of `fieldSchemas`. */
+function otherSubschemas({ schema, path, position }: PositionedSchema): PositionedSchema[] {
+  const children: PositionedSchema[] = [];
+  const add = (field: string, subschema: JSONSchemaProps): void => {
+    children.push({ schema: subschema, path: `${path}.${field}`, position: { ...position, root: false } });
+  };
+  const addList = (field: string, subschemas: readonly JSONSchemaProps[] = []): void => {
+    for (const [i, subschema] of subschemas.entries()) add(`${field}[${i}]`, subschema);
+  };
+
+  if (schema.not) add("not", schema.not);
+  addList("allOf", schema.allOf);
+  addList("oneOf", schema.oneOf);
+  addList("anyOf", schema.anyOf);
+  for (const [name, subschema] of Object.entries(schema.definitions ?? {})) add(`definitions[${name}]`, subschema);
+  if (Array.isArray(schema.items)) addList("items", schema.items);
+  else if (schema.items) add("items", schema.items);
+  for (const [name, subschema] of Object.entries(schema.dependencies ?? {})) {
+    if (subschema && !Array.isArray(subschema)) add(`dependencies[${name}]`, subschema);
+  }
+  return children;
+}
+
 /** Validates a schema, except for the expressions of its rules. */
 export function validateSchema(root: JSONSchemaProps, path: string, strict: SchemaStrictness): FieldError[] {
   const errors: FieldError[] = [];
-  const visit = (schema: JSONSchemaProps, schemaPath: string, position: SchemaPosition): void => {
-    const childPosition: SchemaPosition = { ...position, root: false };
-    validateNode(schema, schemaPath, position, strict, errors);
-
-    const {
-      additionalProperties: additional,
-      properties = {},
-      items,
-      not,
-      allOf = [],
-      oneOf = [],
-      anyOf = [],
-    } = schema;
-    if (additional !== undefined && additional !== true && isNonEmpty(properties))
-      errors.push(
-        forbidden(`${schemaPath}.additionalProperties`, "additionalProperties and properties are mutual exclusive"),
-      );
-    if (typeof additional === "object") {
-      const noDefaultReason = position.inMetadata
-        ? "inside additionalProperties applying to object metadata"
-        : position.noDefaultReason;
-      visit(additional, `${schemaPath}.additionalProperties`, { ...childPosition, noDefaultReason });
-    }
-    const isResource = position.root || schema["x-kubernetes-embedded-resource"] === true;
-    for (const [name, property] of Object.entries(properties)) {
-      if (isPlain(property)) continue;
-      const isMetaField = isResource && META_FIELDS.includes(name);
-      const noDefaultReason = isMetaField && position.root ? `in top-level ${name}` : position.noDefaultReason;
-      visit(property, `${schemaPath}.properties[${name}]`, {
-        root: false,
-        inMetadata: position.inMetadata || isMetaField,
-        noDefaultReason,
-      });
-    }
-    if (not) visit(not, `${schemaPath}.not`, childPosition);
-    for (const [i, subschema] of allOf.entries()) visit(subschema, `${schemaPath}.allOf[${i}]`, childPosition);
-    for (const [i, subschema] of oneOf.entries()) visit(subschema, `${schemaPath}.oneOf[${i}]`, childPosition);
-    for (const [i, subschema] of anyOf.entries()) visit(subschema, `${schemaPath}.anyOf[${i}]`, childPosition);
-    for (const [name, subschema] of Object.entries(schema.definitions ?? {}))
-      visit(subschema, `${schemaPath}.definitions[${name}]`, childPosition);
-    if (Array.isArray(items))
-      for (const [i, subschema] of items.entries()) visit(subschema, `${schemaPath}.items[${i}]`, childPosition);
-    else if (items) visit(items, `${schemaPath}.items`, childPosition);
-    for (const [name, subschema] of Object.entries(schema.dependencies ?? {}))
-      if (subschema && !Array.isArray(subschema))
-        visit(subschema, `${schemaPath}.dependencies[${name}]`, childPosition);
-
-    if (schema["x-kubernetes-preserve-unknown-fields"] === false)
-      errors.push(invalid(`${schemaPath}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));
-    validateMapType(schema, schemaPath, errors);
-    validateListType(schema, schemaPath, strict.requireAtomicSets, errors);
-    if (strict.requireValidMergeKeys) errors.push(...validateMergeKeys(schema, schemaPath));
-    validateRuleTexts(schema, schemaPath, errors);
+  const visit = (node: PositionedSchema): void => {
+    validateNode(node, strict, errors);
+    validateAdditionalProperties(node, errors);
+    for (const child of fieldSchemas(node)) visit(child);
+    for (const child of otherSubschemas(node)) visit(child);
+    validateExtensions(node, strict, errors);
   };
-  visit(root, path, { root: true, inMetadata: false, noDefaultReason: undefined });
+  visit({ schema: root, path, position: { root: true, inMetadata: false, noDefaultReason: undefined } });
   return errors;
 }

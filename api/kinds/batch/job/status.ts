@@ -30,6 +30,7 @@ function validateUncounted(pods: JobStatus["uncountedTerminatedPods"]): FieldErr
   );
 }
 
+/** Returns an error message if `text` is not a valid list of completion indexes. */
 function validateIndexesFormat(text: string, completions: number): string | undefined {
   try {
     countIndexes(text, completions);
@@ -78,6 +79,7 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
     if (!status.completionTime && complete)
       errors.push(required("status.completionTime", "completionTime is required for Complete jobs"));
   }
+
   const start = parseTime(status.startTime);
   const end = parseTime(status.completionTime);
   if ((changed.startTime || changed.completionTime) && start !== undefined && end !== undefined && end < start)
@@ -92,9 +94,11 @@ function validateFinished(spec: JobSpec, status: JobStatus, changed: Changes): F
   const active = status.active ?? 0;
   if ((changed.finished || changed.active) && active > 0)
     errors.push(invalid("status.active", active, "active>0 is invalid for finished job"));
+
   const suspendedWithNothingToDo = spec.suspend === true && spec.completions === 0;
   if ((changed.finished || changed.startTime) && !suspendedWithNothingToDo && !status.startTime)
     errors.push(required("status.startTime", "startTime is required for finished job"));
+
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};
   if ((changed.finished || changed.uncounted) && succeeded.length + failed.length > 0)
     errors.push(
@@ -107,25 +111,29 @@ function validateFinished(spec: JobSpec, status: JobStatus, changed: Changes): F
   return errors;
 }
 
-function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const errors: FieldError[] = [];
+function validateIndexFormats(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
   const { completions } = spec;
+  if (completions === undefined) return [];
+
+  const errors: FieldError[] = [];
   const { completedIndexes = "", failedIndexes } = status;
-  if (changed.completedIndexes && completions !== undefined) {
+  if (changed.completedIndexes) {
     const error = validateIndexesFormat(completedIndexes, completions);
     if (error)
       errors.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${error}`));
   }
-  if (
-    changed.failedIndexes &&
-    completions !== undefined &&
-    spec.backoffLimitPerIndex !== undefined &&
-    failedIndexes !== undefined
-  ) {
+  if (changed.failedIndexes && spec.backoffLimitPerIndex !== undefined && failedIndexes !== undefined) {
     const error = validateIndexesFormat(failedIndexes, completions);
     if (error)
       errors.push(invalid("status.failedIndexes", typed(failedIndexes), `error parsing failedIndexes: ${error}`));
   }
+  return errors;
+}
+
+function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
+  const errors = validateIndexFormats(spec, status, changed);
+  const { completions } = spec;
+  const { completedIndexes = "", failedIndexes } = status;
   if (changed.completedIndexes && completedIndexes !== "" && spec.completionMode !== "Indexed")
     errors.push(
       invalid(
@@ -152,33 +160,47 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
   return errors;
 }
 
-function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
-  const hasCondition = (type: string): boolean => isConditionTrue(status.conditions, type);
-  const complete = hasCondition("Complete");
-  const failed = hasCondition("Failed");
-  const failureTarget = hasCondition("FailureTarget");
-  const successCriteriaMet = hasCondition("SuccessCriteriaMet");
-  const errors = [
-    ...validateCounters(status as Record<string, unknown>, ["active", "succeeded", "failed"]),
-    ...(status.ready === undefined ? [] : validateNonnegative(status.ready, "status.ready")),
-    ...(status.terminating === undefined ? [] : validateNonnegative(status.terminating, "status.terminating")),
-    ...validateUncounted(status.uncountedTerminatedPods),
-  ];
+/** Tells which of the conditions that decide a Job's outcome are true. */
+const outcomeConditions = ({ conditions }: JobStatus) => ({
+  complete: isConditionTrue(conditions, "Complete"),
+  failed: isConditionTrue(conditions, "Failed"),
+  failureTarget: isConditionTrue(conditions, "FailureTarget"),
+  successCriteriaMet: isConditionTrue(conditions, "SuccessCriteriaMet"),
+});
+
+function validateCompleteExcludesFailure(status: JobStatus, changed: Changes): FieldError[] {
+  const { complete, failed, failureTarget } = outcomeConditions(status);
+  const errors: FieldError[] = [];
   if ((changed.complete || changed.failed) && complete && failed)
     errors.push(conditionsError("cannot set Complete=True and Failed=true conditions"));
   if ((changed.complete || changed.failureTarget) && complete && failureTarget)
     errors.push(conditionsError("cannot set Complete=True and FailureTarget=true conditions"));
-  errors.push(...validateTimes(status, changed));
+  return errors;
+}
+
+/** Each terminal condition requires the interim condition that precedes it. */
+function validateInterimConditions(status: JobStatus, changed: Changes): FieldError[] {
+  const { complete, failed, failureTarget, successCriteriaMet } = outcomeConditions(status);
+  const errors: FieldError[] = [];
   if ((changed.failed || changed.failedIndexes) && failed && !failureTarget)
     errors.push(conditionsError("cannot set Failed=True condition without the FailureTarget=true condition"));
   if ((changed.complete || changed.successCriteriaMet) && complete && !successCriteriaMet)
     errors.push(conditionsError("cannot set Complete=True condition without the SuccessCriteriaMet=true condition"));
-  if (complete || failed) errors.push(...validateFinished(spec, status, changed));
-  errors.push(...validateIndexes(spec, status, changed));
-  if ((changed.finished || changed.terminating) && (status.terminating ?? 0) > 0 && (complete || failed))
+  return errors;
+}
+
+function validatePodCounts(status: JobStatus, changed: Changes, isFinished: boolean): FieldError[] {
+  const errors: FieldError[] = [];
+  if ((changed.finished || changed.terminating) && (status.terminating ?? 0) > 0 && isFinished)
     errors.push(invalid("status.terminating", status.terminating, "terminating>0 is invalid for finished job"));
   if ((changed.ready || changed.active) && status.ready !== undefined && status.ready > (status.active ?? 0))
     errors.push(invalid("status.ready", status.ready, "cannot set more ready pods than active"));
+  return errors;
+}
+
+function validateSuccessCriteria(spec: JobSpec, status: JobStatus): FieldError[] {
+  const { complete, failed, failureTarget, successCriteriaMet } = outcomeConditions(status);
+  const errors: FieldError[] = [];
   if (successCriteriaMet && failed)
     errors.push(conditionsError("cannot set SuccessCriteriaMet=True and Failed=true conditions"));
   if (successCriteriaMet && failureTarget)
@@ -188,27 +210,44 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
   return errors;
 }
 
-export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
-  const spec = job.spec;
-  const status: JobStatus = job.status ?? {};
-  const old: JobStatus = oldJob.status ?? {};
-  const changed = detectChanges(status, old);
-  const errors = [
-    ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
-    ...validateStatus(spec, status, changed),
+function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): FieldError[] {
+  const { complete, failed } = outcomeConditions(status);
+  const isFinished = complete || failed;
+  return [
+    ...validateCounters(status as Record<string, unknown>, ["active", "succeeded", "failed"]),
+    ...(status.ready === undefined ? [] : validateNonnegative(status.ready, "status.ready")),
+    ...(status.terminating === undefined ? [] : validateNonnegative(status.terminating, "status.terminating")),
+    ...validateUncounted(status.uncountedTerminatedPods),
+    ...validateCompleteExcludesFailure(status, changed),
+    ...validateTimes(status, changed),
+    ...validateInterimConditions(status, changed),
+    ...(isFinished ? validateFinished(spec, status, changed) : []),
+    ...validateIndexes(spec, status, changed),
+    ...validatePodCounts(status, changed, isFinished),
+    ...validateSuccessCriteria(spec, status),
   ];
-  for (const type of ["Failed", "Complete", "FailureTarget"])
-    if (isConditionTrue(old.conditions, type) && !isConditionTrue(status.conditions, type))
-      errors.push(conditionsError(`cannot disable the terminal ${type}=True condition`));
+}
+
+const validateTerminalConditionsKept = (status: JobStatus, old: JobStatus): FieldError[] =>
+  ["Failed", "Complete", "FailureTarget"]
+    .filter((type) => isConditionTrue(old.conditions, type) && !isConditionTrue(status.conditions, type))
+    .map((type) => conditionsError(`cannot disable the terminal ${type}=True condition`));
+
+function validateCountersUpdate(spec: JobSpec, status: JobStatus, old: JobStatus): FieldError[] {
   const forbidDecrease = (field: "failed" | "succeeded"): FieldError[] =>
     (status[field] ?? 0) < (old[field] ?? 0)
       ? [invalid(`status.${field}`, status[field] ?? 0, `cannot decrease the ${field} counter`)]
       : [];
-  errors.push(...forbidDecrease("failed"));
+  const errors = forbidDecrease("failed");
   // An Indexed Job whose completions equal its parallelism can be scaled down, which may lower `succeeded`. For all
   // other Jobs, that counter must not decrease.
   if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism)
     errors.push(...forbidDecrease("succeeded"));
+  return errors;
+}
+
+function validateTimesUpdate(spec: JobSpec, status: JobStatus, old: JobStatus, changed: Changes): FieldError[] {
+  const errors: FieldError[] = [];
   if (status.completionTime && old.completionTime && changed.completionTime)
     errors.push(invalid("status.completionTime", timeOrNull(status.completionTime), FIELD_IS_IMMUTABLE));
   const resumes = isConditionTrue(old.conditions, "Suspended") && isConditionFalse(status.conditions, "Suspended");
@@ -216,16 +255,30 @@ export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
     errors.push(
       invalid("status.startTime", timeOrNull(status.startTime), "field is immutable for unsuspended job once set"),
     );
-  if (
-    isConditionTrue(old.conditions, "SuccessCriteriaMet") &&
-    !isConditionTrue(status.conditions, "SuccessCriteriaMet")
-  )
-    errors.push(conditionsError("cannot disable the SuccessCriteriaMet=True condition"));
-  if (
-    isConditionTrue(old.conditions, "Complete") &&
-    !isConditionTrue(old.conditions, "SuccessCriteriaMet") &&
-    isConditionTrue(status.conditions, "SuccessCriteriaMet")
-  )
-    errors.push(conditionsError("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions"));
   return errors;
+}
+
+function validateSuccessCriteriaUpdate(status: JobStatus, old: JobStatus): FieldError[] {
+  const before = outcomeConditions(old);
+  const after = outcomeConditions(status);
+  if (before.successCriteriaMet && !after.successCriteriaMet)
+    return [conditionsError("cannot disable the SuccessCriteriaMet=True condition")];
+  if (before.complete && !before.successCriteriaMet && after.successCriteriaMet)
+    return [conditionsError("cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions")];
+  return [];
+}
+
+export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
+  const spec = job.spec;
+  const status: JobStatus = job.status ?? {};
+  const old: JobStatus = oldJob.status ?? {};
+  const changed = detectChanges(status, old);
+  return [
+    ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
+    ...validateStatus(spec, status, changed),
+    ...validateTerminalConditionsKept(status, old),
+    ...validateCountersUpdate(spec, status, old),
+    ...validateTimesUpdate(spec, status, old, changed),
+    ...validateSuccessCriteriaUpdate(status, old),
+  ];
 }

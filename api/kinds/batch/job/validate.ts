@@ -10,7 +10,7 @@ import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateEqual, templateOptions, validateImmutableSelector } from "../../core/podtemplate/workload.js";
 import type { Release } from "../../releases/types.js";
 import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
-import type { Container, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
+import type { Affinity, Container, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import {
   FIELD_IS_IMMUTABLE,
   selectorHasInvalidLabelValue,
@@ -25,6 +25,7 @@ import { validateJobSpec } from "./spec.js";
 
 interface JobValidationOptions {
   readonly pod: PodValidationOptions;
+  /** Whether the template must have the job name and controller UID labels with the `batch.kubernetes.io/` prefix. */
   readonly requirePrefixedLabels: boolean;
   /**
    * Whether the template's resources and scheduling fields may change. This is true while the Job is suspended and has
@@ -59,17 +60,15 @@ const validateWithOptions = (job: Job, options: JobValidationOptions): FieldErro
 ];
 
 function validateIndexedHostname(job: Job): FieldError[] {
-  const { spec } = job;
-  const errors: FieldError[] = [];
-  if (spec.completionMode === "Indexed" && (spec.completions ?? 0) > 0) {
-    // The controller appends each pod's index to its hostname, so check the hostname with the highest index, which is
-    // the longest.
-    const { name = "" } = job.metadata;
-    const hostname = `${name}-${(spec.completions as number) - 1}`;
-    if (isDNS1123Label(hostname).length > 0)
-      errors.push(invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${hostname}`));
-  }
-  return errors;
+  const completions = job.spec.completions ?? 0;
+  if (job.spec.completionMode !== "Indexed" || completions <= 0) return [];
+
+  // The controller appends each pod's index to its hostname, so check the hostname with the highest index, which is
+  // the longest.
+  const { name = "" } = job.metadata;
+  const hostname = `${name}-${completions - 1}`;
+  if (isDNS1123Label(hostname).length === 0) return [];
+  return [invalid("metadata.name", name, `will not able to create pod with invalid DNS label: ${hostname}`)];
 }
 
 /** The number of completions cannot change, except together with the parallelism of an Indexed Job. */
@@ -81,17 +80,18 @@ function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
   return [invalid("spec.completions", spec.completions, "can only be modified in tandem with spec.parallelism")];
 }
 
+/** Combines the new node affinity, which may change, with the old pod affinity and anti-affinity, which may not. */
+function withNewNodeAffinity(old: Affinity | undefined, next: Affinity | undefined): Affinity | undefined {
+  const { nodeAffinity: _, ...oldPodAffinities } = old ?? {};
+  if (next?.nodeAffinity) return { ...oldPodAffinities, nodeAffinity: next.nodeAffinity };
+  return next || Object.keys(oldPodAffinities).length > 0 ? oldPodAffinities : undefined;
+}
+
 /** Copies the mutable scheduling fields from the new template onto the stored template. */
 function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): PodTemplateSpec {
   const spec = template.spec as PodSpec;
   const { affinity: oldAffinity, ...rest } = old.spec as PodSpec;
-  const { nodeAffinity: _, ...oldPodAffinities } = oldAffinity ?? {};
-  // Only node affinity may change, so combine the new node affinity with the old pod affinity and anti-affinity.
-  const affinity = spec.affinity
-    ? { ...oldPodAffinities, ...(spec.affinity.nodeAffinity ? { nodeAffinity: spec.affinity.nodeAffinity } : {}) }
-    : Object.keys(oldPodAffinities).length > 0
-      ? oldPodAffinities
-      : undefined;
+  const affinity = withNewNodeAffinity(oldAffinity, spec.affinity);
   return {
     ...old,
     metadata: {
@@ -110,15 +110,15 @@ function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): Pod
 }
 
 /** Copies resources from the new containers onto the old containers with the same name and index. */
-const withNewResources = (
+function withNewResources(
   old: readonly Container[] | undefined,
   next: readonly Container[] | undefined,
-): readonly Container[] | undefined =>
-  old?.length === next?.length
-    ? old?.map((container, i) =>
-        next?.[i]?.name === container.name ? { ...container, resources: next[i].resources } : container,
-      )
-    : old;
+): readonly Container[] | undefined {
+  if (old?.length !== next?.length) return old;
+  return old?.map((container, i) =>
+    next?.[i]?.name === container.name ? { ...container, resources: next[i].resources } : container,
+  );
+}
 
 function validateTemplateUpdate(spec: JobSpec, old: JobSpec, isMutable: boolean, release: Release): FieldError[] {
   if (!isMutable) {
@@ -127,6 +127,7 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, isMutable: boolean,
       ? []
       : [invalid("spec.template", showInternal("PodTemplateSpec", template, release), FIELD_IS_IMMUTABLE)];
   }
+
   // Apply the permitted changes to the old pod spec. Any remaining difference from the new spec is forbidden.
   const pod = spec.template.spec as PodSpec;
   const oldPodWithNewScheduling = withNewScheduling(old.template, spec.template).spec as PodSpec;
@@ -140,6 +141,7 @@ function validateTemplateUpdate(spec: JobSpec, old: JobSpec, isMutable: boolean,
     : [invalid("spec.template.spec", showInternal("PodSpec", pod, release), FIELD_IS_IMMUTABLE)];
 }
 
+/** `type` is the name of the policy's Go type. */
 const validateImmutablePolicy = (type: string, value: unknown, old: unknown, path: string): FieldError[] =>
   internalEqual(`*${type}`, value, old) ? [] : [invalid(path, showInternal(type, value), FIELD_IS_IMMUTABLE)];
 

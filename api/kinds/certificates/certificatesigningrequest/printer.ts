@@ -7,8 +7,11 @@ import type { CertificateSigningRequest } from "../../schema/api/certificates.v1
 /** Formats a CSR's status. Denied takes precedence over Approved, and Failed and Issued are appended. */
 function formatStatus(object: CertificateSigningRequest): string {
   const types = new Set((object.status?.conditions ?? []).map((condition) => condition.type));
-  const decided = types.has("Denied") ? "Denied" : types.has("Approved") ? "Approved" : "Pending";
-  return `${decided}${types.has("Failed") ? ",Failed" : ""}${object.status?.certificate ? ",Issued" : ""}`;
+  const decision = ["Denied", "Approved"].find((type) => types.has(type)) ?? "Pending";
+  const parts = [decision];
+  if (types.has("Failed")) parts.push("Failed");
+  if (object.status?.certificate) parts.push("Issued");
+  return parts.join(",");
 }
 
 export const certificateSigningRequestPrinter = objectPrinter<CertificateSigningRequest>(

@@ -55,26 +55,38 @@ const MIN_EXPIRATION_SECONDS = 600;
 const CONDITIONS_PATH = "status.conditions";
 /** The condition types whose status must be "True", and which cannot be removed once they are set. */
 const FINAL_CONDITION_TYPES = ["Approved", "Denied", "Failed"];
+const OPPOSITE_CONDITION_TYPES = new Map([
+  ["Approved", "Denied"],
+  ["Denied", "Approved"],
+]);
 
 const conditionsOf = (object: CertificateSigningRequest): readonly Partial<CertificateSigningRequestCondition>[] =>
   object.status?.conditions ?? [];
 const countConditions = (object: CertificateSigningRequest, type: string): number =>
   conditionsOf(object).filter((condition) => condition.type === type).length;
 
-export function validateCertificateSigningRequest(object: CertificateSigningRequest): FieldError[] {
-  const { request, usages, signerName, expirationSeconds } = object.spec ?? {};
+function validateUsages(usages: readonly string[]): FieldError[] {
+  if (usages.length === 0) return [required("spec.usages")];
   const errors: FieldError[] = [];
-  const error = validateCSR(request);
-  if (error) errors.push(invalid("spec.request", request, error));
-  const requestedUsages: readonly string[] = usages ?? [];
-  if (requestedUsages.length === 0) errors.push(required("spec.usages"));
-  for (const [i, usage] of requestedUsages.entries())
+  for (const [i, usage] of usages.entries()) {
     if (!USAGES.includes(usage)) errors.push(notSupported(`spec.usages[${i}]`, usage, USAGES));
+  }
+
   const seen = new Set<string>();
-  for (const [i, usage] of requestedUsages.entries()) {
+  for (const [i, usage] of usages.entries()) {
     if (seen.has(usage)) errors.push(duplicate(`spec.usages[${i}]`, typed(usage)));
     seen.add(usage);
   }
+  return errors;
+}
+
+export function validateCertificateSigningRequest(object: CertificateSigningRequest): FieldError[] {
+  const { request, usages, signerName, expirationSeconds } = object.spec ?? {};
+  const requestError = validateCSR(request);
+  const errors = [
+    ...(requestError ? [invalid("spec.request", request, requestError)] : []),
+    ...validateUsages(usages ?? []),
+  ];
   if (signerName === LEGACY_SIGNER)
     errors.push(invalid("spec.signerName", signerName, "the legacy signerName is not allowed via this API version"));
   else errors.push(...validateSignerName(signerName, "spec.signerName"));
@@ -89,6 +101,7 @@ export function validateCertificateSigningRequest(object: CertificateSigningRequ
   return [...errors, ...validateConditions(conditionsOf(object))];
 }
 
+/** Returns an error message unless `request` is a certificate request with a valid signature. */
 function validateCSR(request: string | undefined): string | undefined {
   try {
     checkSignature(parseCertificateRequest(request));
@@ -107,7 +120,8 @@ function validateConditions(conditions: readonly Partial<CertificateSigningReque
     if (type === "") errors.push(required(`${path}.type`));
     const allowed = FINAL_CONDITION_TYPES.includes(type) ? ["True"] : ["False", "True", "Unknown"];
     errors.push(...validateOneOf(status, allowed, `${path}.status`));
-    const oppositeType = type === "Approved" ? "Denied" : type === "Denied" ? "Approved" : undefined;
+
+    const oppositeType = OPPOSITE_CONDITION_TYPES.get(type);
     if (oppositeType && seen.has(oppositeType))
       errors.push(invalid(CONDITIONS_PATH, type, "Approved and Denied conditions are mutually exclusive"));
     if (seen.has(type)) errors.push(duplicate(`${path}.type`, typed(type)));
@@ -129,6 +143,7 @@ function validateCertificate(certificate: string | undefined): string | undefine
     try {
       const reader = new DerReader(bytes);
       if (reader.atEnd) return "found CERTIFICATE PEM block containing 0 certificates";
+      // The constructor throws if a certificate is malformed.
       while (!reader.atEnd) new X509Certificate(reader.any().encoded);
     } catch {
       return "x509: malformed certificate";
@@ -139,8 +154,31 @@ function validateCertificate(certificate: string | undefined): string | undefine
 
 /** Which protected CSR fields an update may change. This depends on the subresource. */
 interface AllowedCsrChanges {
+  /** Whether the Approved and Denied conditions may be added. */
   readonly approval?: boolean;
+  /** Whether `status.certificate` may be set. */
   readonly certificate?: boolean;
+}
+
+function validateConditionsUpdate(
+  object: CertificateSigningRequest,
+  old: CertificateSigningRequest,
+  allowed: AllowedCsrChanges,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const type of FINAL_CONDITION_TYPES) {
+    if (countConditions(object, type) < countConditions(old, type))
+      errors.push(forbidden(CONDITIONS_PATH, `updates may not remove a condition of type "${type}"`));
+  }
+  if (allowed.approval) return errors;
+
+  // Only the approval subresource may add these conditions. Edits to existing ones need no check, because
+  // `preserveConditions` has already reverted them.
+  for (const type of ["Approved", "Denied"]) {
+    if (countConditions(object, type) > countConditions(old, type))
+      errors.push(forbidden(CONDITIONS_PATH, `updates may not add a condition of type "${type}"`));
+  }
+  return errors;
 }
 
 export function validateCertificateSigningRequestUpdate(
@@ -152,22 +190,14 @@ export function validateCertificateSigningRequestUpdate(
     ...validateKubeObjectMeta(object.metadata, false, () => []),
     ...validateCertificateSigningRequest(object),
   ];
-  const [certificate, oldCertificate]: readonly string[] = [
-    object.status?.certificate ?? "",
-    old.status?.certificate ?? "",
-  ];
-  // an unchanged certificate is not validated again
+
+  const certificate = object.status?.certificate ?? "";
+  const oldCertificate = old.status?.certificate ?? "";
+  // An unchanged certificate is not validated again.
   const error = certificate === oldCertificate ? undefined : validateCertificate(certificate);
   if (error) errors.push(invalid("status.certificate", "<certificate data>", error));
-  for (const type of FINAL_CONDITION_TYPES)
-    if (countConditions(object, type) < countConditions(old, type))
-      errors.push(forbidden(CONDITIONS_PATH, `updates may not remove a condition of type "${type}"`));
-  // Only the approval subresource may add these conditions. Edits to existing ones need no check, because
-  // `preserveConditions` has already reverted them.
-  if (!allowed.approval)
-    for (const type of ["Approved", "Denied"])
-      if (countConditions(object, type) > countConditions(old, type))
-        errors.push(forbidden(CONDITIONS_PATH, `updates may not add a condition of type "${type}"`));
+
+  errors.push(...validateConditionsUpdate(object, old, allowed));
   if (certificate !== oldCertificate) {
     if (!allowed.certificate) errors.push(forbidden("status.certificate", "updates may not set certificate content"));
     else if (oldCertificate !== "")

@@ -26,6 +26,7 @@ const OUTCOMES = ["Issued", "Denied", "Failed"];
 const CHAIN_PATH = "status.certificateChain";
 const MAX_CHAIN_BYTES = 100 * 1024;
 const MINUTE_MS = 60_000;
+/** The format in which public keys are exported for comparison. */
 const SPKI = { type: "spki", format: "pem" } as const;
 
 /**
@@ -49,7 +50,8 @@ function validateOutcome(conditions: readonly Partial<Condition>[]): FieldError[
       errors.push(notSupportedText(`${path}.type`, type, OUTCOMES));
       continue;
     }
-    if (++outcomeCount > 1)
+    outcomeCount++;
+    if (outcomeCount > 1)
       errors.push(
         invalid(`${path}.type`, type, 'There may be at most one condition with type "Issued", "Denied", or "Failed"'),
       );
@@ -67,9 +69,10 @@ function validateLeafNames({ dns, email }: AlternativeNames): FieldError[] {
     if (/^\.|\.$/.test(name))
       errors.push(invalid(CHAIN_PATH, name, "leaf certificate's DNSName should not start or end with '.'"));
   }
-  for (const address of email)
+  for (const address of email) {
     if (!MAILBOX.test(address.trim()))
       errors.push(invalid(CHAIN_PATH, address, "leaf certificate should not contain invalid EmailAddress"));
+  }
   return errors;
 }
 
@@ -88,6 +91,7 @@ function findTimeError(
     return invalidTime("notBefore", "must be set to within 5 minutes of kube-apiserver's current time");
   if (parseTime(notAfter) !== leaf.notAfter)
     return invalidTime("notAfter", "must be set to the NotAfter time encoded in the leaf certificate");
+
   const lifetimeMs = leaf.notAfter - leaf.notBefore;
   const nanoseconds = BigInt(lifetimeMs) * 1_000_000n;
   if (lifetimeMs < 60 * MINUTE_MS)
@@ -95,11 +99,25 @@ function findTimeError(
   const { maxExpirationSeconds: max = 0 } = spec;
   if (lifetimeMs > max * 1000)
     return invalid(CHAIN_PATH, nanoseconds, `leaf certificate lifetime must be <= spec.maxExpirationSeconds (${max})`);
+
   if (parseTime(beginRefreshAt) < leaf.notBefore + 10 * MINUTE_MS)
     return invalidTime("beginRefreshAt", "must be at least 10 minutes after status.notBefore");
   if (parseTime(beginRefreshAt) > leaf.notAfter - 10 * MINUTE_MS)
     return invalidTime("beginRefreshAt", "must be at least 10 minutes before status.notAfter");
   return undefined;
+}
+
+function validateTimesPresent({ status = {} }: PodCertificateRequest): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const field of ["notBefore", "notAfter"] as const) {
+    if (!status[field])
+      errors.push(required(`status.${field}`, "must be present and consistent with the issued certificate"));
+  }
+  if (!status.beginRefreshAt)
+    errors.push(
+      required("status.beginRefreshAt", "must be present and in the range [notbefore+10min, notafter-10min]"),
+    );
+  return errors;
 }
 
 function validateIssuance(request: PodCertificateRequest, now: number): FieldError[] {
@@ -118,13 +136,7 @@ function validateIssuance(request: PodCertificateRequest, now: number): FieldErr
   const requestedKey = tryParseDerRequest(Buffer.from(spec.stubPKCS10Request, "base64"))?.key;
   if (leaf.key?.export(SPKI) !== requestedKey?.export(SPKI))
     return [...errors, ...invalidChain("leaf certificate was not issued to the requested public key")];
-  for (const field of ["notBefore", "notAfter"] as const)
-    if (!status[field])
-      errors.push(required(`status.${field}`, "must be present and consistent with the issued certificate"));
-  if (!status.beginRefreshAt)
-    errors.push(
-      required("status.beginRefreshAt", "must be present and in the range [notbefore+10min, notafter-10min]"),
-    );
+  errors.push(...validateTimesPresent(request));
   if (errors.length > 0) return errors;
 
   const timeError = findTimeError(request, leaf, now);

@@ -1,7 +1,7 @@
 /** The table printer for `kubectl get pods`. Source: pkg/printers/internalversion printPod. */
 import type { PrintContext, Printer } from "../../kind.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, translateTimestampSince } from "../../printing.js";
-import type { ContainerState, Pod, PodStatus } from "../../schema/api/core.v1.js";
+import type { ContainerState, ContainerStatus, Pod, PodStatus } from "../../schema/api/core.v1.js";
 import { isSidecar } from "./visit.js";
 
 const POD_IP = "podIP address allocated to the pod. Routable at least within the cluster. Empty if not yet allocated.";
@@ -11,6 +11,9 @@ const NOMINATED =
   "nominatedNodeName is set only when this pod preempts other pods on the node, but it cannot be scheduled right away as preemption victims receive their graceful termination periods. This field does not guarantee that the pod will be scheduled on this node. Scheduler may decide to place the pod elsewhere if other nodes become available sooner. Scheduler may also decide to give the resources on this node to a higher priority pod that is created after preemption. As a result, this field may be different than PodSpec.nodeName when the pod is scheduled.";
 const READINESS_GATES =
   'If specified, all readiness gates will be evaluated for pod readiness. A pod is ready when all its containers are ready AND all conditions specified in the readiness gates have status equal to "True" More info: https://git.k8s.io/enhancements/keps/sig-network/580-pod-readiness-gates';
+
+/** Marks a column that only `-o wide` shows. */
+const WIDE_ONLY = true;
 
 const columns = [
   NAME_COLUMN,
@@ -22,24 +25,24 @@ const columns = [
     "The number of times the containers in this pod have been restarted and when the last container in this pod has restarted.",
   ),
   AGE_COLUMN,
-  column("IP", "string", POD_IP, true),
-  column("Node", "string", NODE_NAME, true),
-  column("Nominated Node", "string", NOMINATED, true),
-  column("Readiness Gates", "string", READINESS_GATES, true),
+  column("IP", "string", POD_IP, WIDE_ONLY),
+  column("Node", "string", NODE_NAME, WIDE_ONLY),
+  column("Nominated Node", "string", NOMINATED, WIDE_ONLY),
+  column("Readiness Gates", "string", READINESS_GATES, WIDE_ONLY),
 ];
 
-/**
- * Tracks containers' restart count and last restart time ("" for never). RFC 3339 times in UTC can be compared as
- * strings.
- */
-class Restarts {
-  count = 0;
-  last = "";
-  add(restarts: number | undefined, lastState: ContainerState | undefined): void {
-    this.count += restarts ?? 0;
-    const ended = lastState?.terminated?.finishedAt;
-    if (typeof ended === "string" && ended > this.last) this.last = ended;
+/** Formats the containers' total restart count, with the age of the last restart. */
+function formatRestarts(containers: readonly ContainerStatus[], ctx: PrintContext): string {
+  let count = 0;
+  let lastRestart = "";
+  for (const { restartCount, lastState } of containers) {
+    count += restartCount ?? 0;
+    const finishedAt = lastState?.terminated?.finishedAt;
+    // RFC 3339 times in UTC can be compared as strings.
+    if (typeof finishedAt === "string" && finishedAt > lastRestart) lastRestart = finishedAt;
   }
+  if (count === 0 || lastRestart === "") return String(count);
+  return `${count} (${translateTimestampSince(ctx.now, lastRestart)} ago)`;
 }
 
 const hasTrueCondition = (status: PodStatus, type: string): boolean =>
@@ -50,65 +53,80 @@ function terminationReason(state: NonNullable<ContainerState["terminated"]>): st
   return state.signal ? `Signal:${state.signal}` : `ExitCode:${state.exitCode ?? 0}`;
 }
 
-/**
- * Returns the `Init:…` status of the first unfinished init container, or undefined if all have finished. Also adds the
- * containers up to that one to the given restart and ready counters.
- */
-function tallyInitContainers(
-  pod: Pod,
-  status: PodStatus,
-  totalRestarts: Restarts,
-  sidecarRestarts: Restarts,
-  ready: { count: number },
-): string | undefined {
+/** Formats the STATUS cell for the unfinished init container at `index`. */
+function initStatusText(pod: Pod, { state }: ContainerStatus, index: number): string {
+  const { terminated, waiting } = state ?? {};
+  if (terminated) return `Init:${terminationReason(terminated)}`;
+  if (waiting?.reason && waiting.reason !== "PodInitializing") return `Init:${waiting.reason}`;
+  return `Init:${index}/${pod.spec.initContainers?.length ?? 0}`;
+}
+
+/** Describes the init containers up to and including the first unfinished one. */
+interface InitContainersSummary {
+  /** The `Init:…` status of the first unfinished container, or undefined if all have finished. */
+  statusText: string | undefined;
+  readonly containers: ContainerStatus[];
+  readonly sidecars: ContainerStatus[];
+  readySidecarCount: number;
+}
+
+function summarizeInitContainers(pod: Pod, status: PodStatus): InitContainersSummary {
   const specs = new Map((pod.spec.initContainers ?? []).map((container) => [container.name, container]));
-  for (const [i, containerStatus] of (status.initContainerStatuses ?? []).entries()) {
-    const sidecar = isSidecar(specs.get(containerStatus.name));
-    totalRestarts.add(containerStatus.restartCount, containerStatus.lastState);
-    if (sidecar) sidecarRestarts.add(containerStatus.restartCount, containerStatus.lastState);
-    const { terminated, waiting } = containerStatus.state ?? {};
-    if (terminated && (terminated.exitCode ?? 0) === 0) continue;
-    if (sidecar && containerStatus.started) {
-      if (containerStatus.ready) ready.count++;
-      continue;
+  const summary: InitContainersSummary = { statusText: undefined, containers: [], sidecars: [], readySidecarCount: 0 };
+  for (const [i, container] of (status.initContainerStatuses ?? []).entries()) {
+    const isSidecarContainer = isSidecar(specs.get(container.name));
+    summary.containers.push(container);
+    if (isSidecarContainer) summary.sidecars.push(container);
+
+    const terminated = container.state?.terminated;
+    const hasSucceeded = terminated && !terminated.exitCode;
+    if (hasSucceeded) continue;
+    const isStartedSidecar = isSidecarContainer && container.started;
+    if (!isStartedSidecar) {
+      summary.statusText = initStatusText(pod, container, i);
+      break;
     }
-    if (terminated) return `Init:${terminationReason(terminated)}`;
-    if (waiting?.reason && waiting.reason !== "PodInitializing") return `Init:${waiting.reason}`;
-    return `Init:${i}/${pod.spec.initContainers?.length ?? 0}`;
+    if (container.ready) summary.readySidecarCount++;
   }
-  return undefined;
+  return summary;
 }
 
 /**
- * Derives the STATUS cell from the regular containers, and adds them to the restart and ready counts. They are visited
- * in reverse, so the first waiting or terminated container wins.
+ * Derives the STATUS cell from the regular containers, and counts the ready ones. They are visited in reverse, so the
+ * first waiting or terminated container wins.
  */
-function tallyContainers(
-  status: PodStatus,
-  defaultReason: string,
-  restarts: Restarts,
-  ready: { count: number },
-): string {
+function summarizeContainers(status: PodStatus, defaultReason: string): { reason: string; readyCount: number } {
   let reason = defaultReason;
-  let hasReadyContainer = false;
+  let readyCount = 0;
   let failureReason = "";
   for (const containerStatus of [...(status.containerStatuses ?? [])].reverse()) {
-    restarts.add(containerStatus.restartCount, containerStatus.lastState);
     const state = containerStatus.state ?? {};
     if (state.waiting?.reason) reason = state.waiting.reason;
     else if (state.terminated) {
       reason = terminationReason(state.terminated);
       if (state.terminated.exitCode) failureReason = reason;
     } else if (containerStatus.ready && state.running) {
-      hasReadyContainer = true;
-      ready.count++;
+      readyCount++;
     }
   }
-  // One completed container must not hide others that are still running or have failed.
-  if (reason !== "Completed") return reason;
-  if (hasReadyContainer && hasTrueCondition(status, "Ready")) return "Running";
+  if (reason === "Completed") reason = correctCompletedReason(status, readyCount, failureReason);
+  return { reason, readyCount };
+}
+
+/** One completed container must not hide others that are still running or have failed. */
+function correctCompletedReason(status: PodStatus, readyCount: number, failureReason: string): string {
+  if (readyCount > 0 && hasTrueCondition(status, "Ready")) return "Running";
   if (failureReason) return failureReason;
-  return hasReadyContainer ? "NotReady" : reason;
+  return readyCount > 0 ? "NotReady" : "Completed";
+}
+
+/** Returns the STATUS cell for a pod whose containers have nothing more specific to report. */
+function podLevelReason(status: PodStatus): string {
+  const isGated = status.conditions?.some(
+    ({ type, reason }) => type === "PodScheduled" && reason === "SchedulingGated",
+  );
+  if (isGated) return "SchedulingGated";
+  return status.reason || (status.phase ?? "");
 }
 
 function formatReadinessGates(pod: Pod, status: PodStatus): string {
@@ -126,32 +144,26 @@ export function podSummary(
   ctx: PrintContext,
 ): { readonly ready: string; readonly status: string; readonly restarts: string } {
   const status = pod.status ?? {};
-  const phase = status.phase ?? "";
-  let reason = status.reason || phase;
-  if (
-    (status.conditions ?? []).some(
-      (condition) => condition.type === "PodScheduled" && condition.reason === "SchedulingGated",
-    )
-  )
-    reason = "SchedulingGated";
-  const total = (pod.spec.containers?.length ?? 0) + (pod.spec.initContainers ?? []).filter(isSidecar).length;
-  const ready = { count: 0 };
-  let restarts = new Restarts();
-  const sidecarRestarts = new Restarts();
-  const initStatus = tallyInitContainers(pod, status, restarts, sidecarRestarts, ready);
-  if (initStatus !== undefined) reason = initStatus;
-  if (initStatus === undefined || hasTrueCondition(status, "Initialized")) {
+  const init = summarizeInitContainers(pod, status);
+  let reason = init.statusText ?? podLevelReason(status);
+  let readyCount = init.readySidecarCount;
+  let countedForRestarts = init.containers;
+
+  if (init.statusText === undefined || hasTrueCondition(status, "Initialized")) {
+    const regular = summarizeContainers(status, reason);
+    reason = regular.reason;
+    readyCount += regular.readyCount;
     // After initialization, restarts of ordinary init containers no longer count.
-    restarts = sidecarRestarts;
-    reason = tallyContainers(status, reason, restarts, ready);
+    countedForRestarts = init.sidecars.concat(status.containerStatuses ?? []);
   }
+
   if (pod.metadata.deletionTimestamp) {
     if (status.reason === "NodeLost") reason = "Unknown";
-    else if (phase !== "Failed" && phase !== "Succeeded") reason = "Terminating";
+    else if (status.phase !== "Failed" && status.phase !== "Succeeded") reason = "Terminating";
   }
-  const since =
-    restarts.count !== 0 && restarts.last ? ` (${translateTimestampSince(ctx.now, restarts.last)} ago)` : "";
-  return { ready: `${ready.count}/${total}`, status: reason, restarts: `${restarts.count}${since}` };
+
+  const total = (pod.spec.containers?.length ?? 0) + (pod.spec.initContainers ?? []).filter(isSidecar).length;
+  return { ready: `${readyCount}/${total}`, status: reason, restarts: formatRestarts(countedForRestarts, ctx) };
 }
 
 const ROW_CONDITIONS_BY_PHASE: Readonly<Record<string, readonly object[]>> = {

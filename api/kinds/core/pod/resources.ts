@@ -26,7 +26,7 @@ import {
   signQuantity,
 } from "../../../machinery/quantity.js";
 import { DEFAULT_RELEASE } from "../../releases/index.js";
-import { amountOf, sortedAmounts as entries } from "../../resource-list.js";
+import { amountOf, sortedAmounts } from "../../resource-list.js";
 import type { PodSpec, ResourceClaim, ResourceRequirements } from "../../schema/api/core.v1.js";
 import { validateDNS1123Label } from "../../validation/core.js";
 import type { PodValidationOptions } from "./options.js";
@@ -36,22 +36,25 @@ import { aggregateContainers } from "./requirements.js";
 type ResourceAmounts = Readonly<Record<string, string>>;
 
 const HUGE_PAGES_PREFIX = "hugepages-";
+/** The decimal exponent of thousandths. */
+const MILLI_SCALE = -3;
 /** Resources that count objects. */
 const OBJECT_COUNT_RESOURCES = new Set([
-  ...[
-    "pods",
-    "resourcequotas",
-    "services",
-    "replicationcontrollers",
-    "secrets",
-    "configmaps",
-    "persistentvolumeclaims",
-  ],
-  ...["services.nodeports", "services.loadbalancers"],
+  "pods",
+  "resourcequotas",
+  "services",
+  "replicationcontrollers",
+  "secrets",
+  "configmaps",
+  "persistentvolumeclaims",
+  "services.nodeports",
+  "services.loadbalancers",
 ]);
 const STANDARD_RESOURCES = new Set([
   ...["cpu", "memory", "ephemeral-storage"].flatMap((name) => [name, `requests.${name}`, `limits.${name}`]),
-  ...["storage", "requests.storage", ...OBJECT_COUNT_RESOURCES],
+  "storage",
+  "requests.storage",
+  ...OBJECT_COUNT_RESOURCES,
 ]);
 
 export const isHugePageName = (name: string): boolean => name.startsWith(HUGE_PAGES_PREFIX);
@@ -86,16 +89,17 @@ export function roundUpAmount(text: string, scale: number): string {
 /** Rounds quantities up to thousandths, the stored precision, in place. Source: SetDefaults_ResourceList. */
 export function roundAmounts(list: Record<string, string> | null | undefined): void {
   for (const [name, text] of Object.entries(list ?? {}))
-    (list as Record<string, string>)[name] = roundUpAmount(String(text), -3);
+    (list as Record<string, string>)[name] = roundUpAmount(String(text), MILLI_SCALE);
 }
 
 /**
- * Whether a quantity is a whole number. As upstream, the check uses thousandths in an int64, so a value such as "9000Ti" overflows and fails. Source:
- * Quantity.MilliValue.
+ * Whether a quantity is a whole number. As upstream, the check uses thousandths in an int64, so a value such as
+ * "9000Ti" overflows and fails. Source: Quantity.MilliValue.
  */
 export function isWholeAmount(quantity: string): boolean {
   const text = String(quantity);
-  return /^-?\d{1,15}$/.test(text) || int64Value(text, -3) % 1000n === 0n;
+  // An integer of up to 15 digits cannot overflow.
+  return /^-?\d{1,15}$/.test(text) || int64Value(text, MILLI_SCALE) % 1000n === 0n;
 }
 
 /** Whether a quantity of huge pages is a multiple of the page size in the resource's name. */
@@ -136,7 +140,10 @@ function validatePodResourceName(name: string, path: string): FieldError[] {
   return [notSupported(path, name, ["cpu", "hugepages-", "memory"])];
 }
 
-/** Checks that a quantity is not negative, and is a whole number for countable resources. Source: ValidateResourceQuantityValue. */
+/**
+ * Checks that a quantity is not negative, and is a whole number for countable resources. Source:
+ * ValidateResourceQuantityValue.
+ */
 export function validateAmount(name: string, quantity: string, path: string): FieldError[] {
   const errors = isNegativeAmount(quantity) ? [invalid(path, canonicalQuantity(quantity), IS_NEGATIVE)] : [];
   if (isIntegerResource(name) && !isWholeAmount(quantity))
@@ -145,46 +152,80 @@ export function validateAmount(name: string, quantity: string, path: string): Fi
 }
 
 /**
- * Checks that each claim reference names one of the pod's claims, and does not overlap with an earlier one. A reference
- * is a whole claim (`name`) or one of its requests (`name/request`).
+ * Checks that a claim reference is well-formed and does not overlap with one in `seen`, and adds it to `seen`. A
+ * reference is a whole claim (`name`) or one of its requests (`name/request`).
  */
+function validateClaimReference({ name, request }: ResourceClaim, seen: Set<string>, path: string): FieldError[] {
+  if (seen.has(name)) return [duplicate(path, name)];
+
+  const errors: FieldError[] = [];
+  if (request) {
+    const key = `${name}/${request}`;
+    errors.push(...validateDNS1123Label(request, `${path}.request`));
+    if (seen.has(key)) errors.push(duplicate(path, key));
+    seen.add(key);
+  } else {
+    // A reference to the whole claim overlaps with each earlier reference to one of its requests.
+    for (const earlierKey of seen) {
+      if (earlierKey.startsWith(`${name}/`)) errors.push(duplicate(path, name));
+    }
+    seen.add(name);
+  }
+  return errors;
+}
+
+function unknownClaimError(name: string, podClaims: ReadonlySet<string>, path: string): FieldError {
+  const claimList = podClaims.size === 0 ? " which is empty" : `: ${[...podClaims].sort().join(", ")}`;
+  const error = notFound(path, name);
+  return {
+    ...error,
+    message: `${error.message}: must be one of the names in pod.spec.resourceClaims${claimList}`,
+  };
+}
+
+/** Checks that each claim reference names one of the pod's claims, and does not overlap with an earlier one. */
 function validateClaimNames(
   claims: readonly ResourceClaim[] | undefined,
   podClaims: ReadonlySet<string>,
   path: string,
 ): FieldError[] {
-  const errors: FieldError[] = [];
   const seen = new Set<string>();
-  for (const [i, claim] of (claims ?? []).entries()) {
+  return (claims ?? []).flatMap((claim, i) => {
     const itemPath = `${path}[${i}]`;
-    const name = claim.name ?? "";
-    if (name === "") {
-      errors.push(required(itemPath));
-      continue;
-    }
-    if (seen.has(name)) errors.push(duplicate(itemPath, name));
-    else {
-      const key = claim.request ? `${name}/${claim.request}` : name;
-      if (claim.request) errors.push(...validateDNS1123Label(claim.request, `${itemPath}.request`));
-      if (seen.has(key)) errors.push(duplicate(itemPath, key));
-      else if (!claim.request) {
-        // A reference to the whole claim overlaps with each earlier reference to one of its requests.
-        for (const earlierKey of seen) {
-          if (earlierKey.startsWith(`${name}/`)) errors.push(duplicate(itemPath, name));
-        }
-      }
-      seen.add(key);
-    }
-    if (!podClaims.has(name)) {
-      const claimList = podClaims.size === 0 ? " which is empty" : `: ${[...podClaims].sort().join(", ")}`;
-      const error = notFound(itemPath, name);
-      errors.push({
-        ...error,
-        message: `${error.message}: must be one of the names in pod.spec.resourceClaims${claimList}`,
-      });
-    }
+    if (!claim.name) return [required(itemPath)];
+    const errors = validateClaimReference(claim, seen, itemPath);
+    if (!podClaims.has(claim.name)) errors.push(unknownClaimError(claim.name, podClaims, itemPath));
+    return errors;
+  });
+}
+
+/** A request must not exceed its limit. If the resource cannot be overcommitted, the two must be equal. */
+function validateRequestAgainstLimit(
+  name: string,
+  request: string,
+  limit: string | undefined,
+  path: string,
+): FieldError[] {
+  if (limit === undefined) {
+    if (isOvercommitAllowed(name)) return [];
+    return [required(`${path}.limits`, "Limit must be set for non overcommitable resources")];
   }
-  return errors;
+
+  const order = compareQuantity(request, limit);
+  const limitDescription = `${name} limit of ${canonicalQuantity(limit)}`;
+  if (order !== 0 && !isOvercommitAllowed(name))
+    return [invalid(`${path}.requests`, canonicalQuantity(request), `must be equal to ${limitDescription}`)];
+  if (order > 0)
+    return [
+      invalid(`${path}.requests`, canonicalQuantity(request), `must be less than or equal to ${limitDescription}`),
+    ];
+  return [];
+}
+
+function validateHugePageMultiple(name: string, quantity: string, path: string): FieldError[] {
+  if (!isHugePageName(name) || isHugePageDivisible(name, quantity)) return [];
+  const amount = canonicalQuantity(quantity);
+  return [invalid(path, amount, `${amount} is not positive integer multiple of ${name}`)];
 }
 
 function validateRequirements(
@@ -192,43 +233,24 @@ function validateRequirements(
   validateName: (name: string, path: string) => FieldError[],
   podClaims: ReadonlySet<string>,
   path: string,
-  allowIndivisible: boolean,
+  allowIndivisibleHugePages: boolean,
 ): FieldError[] {
   const errors: FieldError[] = [];
   if (!resources.limits && !resources.requests && !resources.claims) return errors;
+
   const limits = (resources.limits ?? {}) as ResourceAmounts;
-  const checkHugePageMultiple = (name: string, quantity: string, fieldPath: string): void => {
-    if (isHugePageName(name) && !allowIndivisible && !isHugePageDivisible(name, quantity))
-      errors.push(
-        invalid(
-          fieldPath,
-          canonicalQuantity(quantity),
-          `${canonicalQuantity(quantity)} is not positive integer multiple of ${name}`,
-        ),
-      );
-  };
-  for (const [name, quantity] of entries(limits)) {
+  for (const [name, quantity] of sortedAmounts(limits)) {
     const itemPath = `${path}.limits[${name}]`;
     errors.push(...validateName(name, itemPath), ...validateAmount(name, quantity, itemPath));
-    checkHugePageMultiple(name, quantity, itemPath);
+    if (!allowIndivisibleHugePages) errors.push(...validateHugePageMultiple(name, quantity, itemPath));
   }
-  for (const [name, quantity] of entries(resources.requests as ResourceAmounts)) {
+  for (const [name, quantity] of sortedAmounts(resources.requests as ResourceAmounts)) {
     const itemPath = `${path}.requests[${name}]`;
     errors.push(...validateName(name, itemPath), ...validateAmount(name, quantity, itemPath));
-    const limit = amountOf(limits, name);
-    if (limit !== undefined) {
-      const order = compareQuantity(quantity, limit);
-      const limitDescription = `${name} limit of ${canonicalQuantity(limit)}`;
-      if (order !== 0 && !isOvercommitAllowed(name))
-        errors.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${limitDescription}`));
-      else if (order > 0)
-        errors.push(
-          invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${limitDescription}`),
-        );
-    } else if (!isOvercommitAllowed(name))
-      errors.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
-    checkHugePageMultiple(name, quantity, itemPath);
+    errors.push(...validateRequestAgainstLimit(name, quantity, amountOf(limits, name), path));
+    if (!allowIndivisibleHugePages) errors.push(...validateHugePageMultiple(name, quantity, itemPath));
   }
+
   const names = [...Object.keys(limits), ...Object.keys(resources.requests ?? {})];
   if (names.some(isHugePageName) && !names.includes("cpu") && !names.includes("memory"))
     errors.push(forbidden(path, "HugePages require cpu or memory"));
@@ -275,10 +297,8 @@ export function validatePodResources(
   const resources = spec.resources;
   if (!resources) return [];
   if (spec.os?.name === "windows") return [forbidden(path, "may not be set for a windows pod")];
-  const errors: FieldError[] = resources.claims
-    ? [forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level")]
-    : [];
-  errors.push(
+  return [
+    ...(resources.claims ? [forbidden(`${path}.claims`, "claims may not be set for Resources at pod-level")] : []),
     ...validateRequirements(
       resources,
       validatePodResourceName,
@@ -286,41 +306,40 @@ export function validatePodResources(
       path,
       options.allowIndivisibleHugePagesValues,
     ),
-  );
-  for (const [name, sum] of entries(aggregateContainers(spec, "requests"))) {
-    const podAmount = amountOf(resources.requests as ResourceAmounts, name);
-    if (podAmount !== undefined && compareQuantity(sum, podAmount) > 0)
-      errors.push(
-        invalid(
-          `${path}.requests[${name}]`,
-          canonicalQuantity(podAmount),
-          `must be greater than or equal to aggregate container requests of ${canonicalQuantity(sum)}`,
-        ),
-      );
-  }
-  for (const [name, sum] of entries(aggregateContainers(spec, "limits"))) {
-    const podAmount = amountOf(resources.limits as ResourceAmounts, name);
-    if (isHugePageName(name) && podAmount !== undefined && compareQuantity(sum, podAmount) > 0)
-      errors.push(
-        invalid(
-          `${path}.limits[${name}]`,
-          canonicalQuantity(podAmount),
-          `must be greater than or equal to aggregate container limits of ${canonicalQuantity(sum)}`,
-        ),
-      );
-  }
-  for (const [i, container] of (spec.containers ?? []).entries())
-    for (const [name, limit] of entries(container.resources?.limits as ResourceAmounts)) {
-      const podAmount = amountOf(resources.limits as ResourceAmounts, name);
-      if (podAmount !== undefined && compareQuantity(limit, podAmount) > 0)
-        errors.push(
-          invalid(
-            `${path}.containers[${i}][${name}].limits`,
-            canonicalQuantity(limit),
-            `must be less than or equal to pod limits of ${canonicalQuantity(podAmount)}`,
-          ),
-        );
+    ...validateContainerSums(spec, "requests", path),
+    ...validateContainerSums(spec, "limits", path),
+    ...validateContainerLimitsWithinPod(spec, path),
+  ];
+}
+
+/**
+ * Checks that the containers' total requests or limits do not exceed the pod's. Of the limits, only huge pages are
+ * checked.
+ */
+function validateContainerSums(spec: PodSpec, list: "requests" | "limits", path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const [name, sum] of sortedAmounts(aggregateContainers(spec, list))) {
+    if (list === "limits" && !isHugePageName(name)) continue;
+    const podAmount = amountOf(spec.resources?.[list] as ResourceAmounts, name);
+    if (podAmount !== undefined && compareQuantity(sum, podAmount) > 0) {
+      const message = `must be greater than or equal to aggregate container ${list} of ${canonicalQuantity(sum)}`;
+      errors.push(invalid(`${path}.${list}[${name}]`, canonicalQuantity(podAmount), message));
     }
+  }
+  return errors;
+}
+
+function validateContainerLimitsWithinPod(spec: PodSpec, path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const [i, container] of (spec.containers ?? []).entries()) {
+    for (const [name, limit] of sortedAmounts(container.resources?.limits as ResourceAmounts)) {
+      const podAmount = amountOf(spec.resources?.limits as ResourceAmounts, name);
+      if (podAmount !== undefined && compareQuantity(limit, podAmount) > 0) {
+        const message = `must be less than or equal to pod limits of ${canonicalQuantity(podAmount)}`;
+        errors.push(invalid(`${path}.containers[${i}][${name}].limits`, canonicalQuantity(limit), message));
+      }
+    }
+  }
   return errors;
 }
 

@@ -59,26 +59,29 @@ function validateNodeSelectorRequirement(
     default:
       errors.push(invalid(`${path}.operator`, typed(requirement.operator), "not a valid selector operator"));
   }
+
   errors.push(...validateLabelName(requirement.key ?? "", `${path}.key`));
-  if (!allowInvalidValues)
-    for (const [i, value] of values.entries())
-      for (const message of isValidLabelValue(value)) errors.push(invalid(`${path}.values[${i}]`, value, message));
+  if (allowInvalidValues) return errors;
+  for (const [i, value] of values.entries()) {
+    for (const message of isValidLabelValue(value)) errors.push(invalid(`${path}.values[${i}]`, value, message));
+  }
   return errors;
 }
 
 function validateNodeFieldSelectorRequirement(requirement: NodeSelectorRequirement, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  if (requirement.operator === "In" || requirement.operator === "NotIn") {
-    if (requirement.values?.length !== 1)
-      errors.push(
-        required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector"),
-      );
-  } else errors.push(invalid(`${path}.operator`, typed(requirement.operator), "not a valid selector operator"));
+  if (requirement.operator !== "In" && requirement.operator !== "NotIn") {
+    errors.push(invalid(`${path}.operator`, typed(requirement.operator), "not a valid selector operator"));
+  } else if (requirement.values?.length !== 1) {
+    errors.push(
+      required(`${path}.values`, "must be only one value when `operator` is 'In' or 'NotIn' for node field selector"),
+    );
+  }
+
   if (requirement.key !== "metadata.name")
-    errors.push(invalid(`${path}.key`, requirement.key ?? "", "not a valid field selector key"));
-  else
-    for (const [i, value] of (requirement.values ?? []).entries())
-      errors.push(...validateDNS1123Subdomain(value, `${path}.values[${i}]`));
+    return [...errors, invalid(`${path}.key`, requirement.key ?? "", "not a valid field selector key")];
+  for (const [i, value] of (requirement.values ?? []).entries())
+    errors.push(...validateDNS1123Subdomain(value, `${path}.values[${i}]`));
   return errors;
 }
 
@@ -159,10 +162,12 @@ export function validateMatchLabelKeys(
       seen.add(key);
     }
   }
+
   const mismatchKeys = new Set(mismatch);
-  for (const [i, key] of (match ?? []).entries())
+  for (const [i, key] of (match ?? []).entries()) {
     if (mismatchKeys.has(key))
       errors.push(invalid(`${path}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
+  }
   return errors;
 }
 
@@ -246,64 +251,77 @@ function validateDecimalInteger(value: string): string[] {
   const result: string[] = [];
   if (value === "") result.push("must be non-empty");
   else if (!/^(0|-?[1-9]\d*)$/.test(value)) result.push("must be a valid decimal integer in canonical form");
+
+  // The value is also parsed as by Go's strconv.ParseInt, which accepts a plus sign and leading zeros.
   if (!/^[+-]?\d+$/.test(value)) result.push(`strconv.ParseInt: parsing ${quote(value)}: invalid syntax`);
   else if (BigInt.asIntN(64, BigInt(value)) !== BigInt(value))
     result.push(`strconv.ParseInt: parsing ${quote(value)}: value out of range`);
   return result;
 }
 
+type TolerationValidationOptions = Pick<PodValidationOptions, "allowTaintTolerationComparisonOperators">;
+
+function validateOperatorAndValue(
+  operator: string,
+  value: string,
+  path: string,
+  options: TolerationValidationOptions,
+): FieldError[] {
+  switch (operator) {
+    case "Equal":
+    case "": {
+      const messages = isValidLabelValue(value);
+      return messages.length > 0 ? [invalid(`${path}.operator`, value, messages.join(";"))] : [];
+    }
+    case "Exists":
+      return value ? [invalid(`${path}.operator`, value, "value must be empty when `operator` is 'Exists'")] : [];
+    case "Lt":
+    case "Gt":
+      if (!options.allowTaintTolerationComparisonOperators)
+        return [notSupported(`${path}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"])];
+      return validateDecimalInteger(value).map((message) => invalid(`${path}.value`, value, message));
+    default:
+      return [notSupported(`${path}.operator`, operator, ["Equal", "Exists"])];
+  }
+}
+
+function validateToleration(
+  toleration: Toleration,
+  itemPath: string,
+  options: TolerationValidationOptions,
+): FieldError[] {
+  const key = toleration.key ?? "";
+  const operator = toleration.operator ?? "";
+  const value = toleration.value ?? "";
+  const effect = toleration.effect ?? "";
+
+  const errors: FieldError[] = [];
+  if (key) errors.push(...validateLabelName(key, `${itemPath}.key`));
+  else if (operator !== "Exists")
+    errors.push(
+      invalid(
+        `${itemPath}.operator`,
+        typed(operator),
+        'operator must be Exists when `key` is empty, which means "match all values and all keys"',
+      ),
+    );
+  if (toleration.tolerationSeconds !== undefined && effect !== "NoExecute")
+    errors.push(
+      invalid(`${itemPath}.effect`, typed(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"),
+    );
+  errors.push(...validateOperatorAndValue(operator, value, itemPath, options));
+  if (effect && !(TAINT_EFFECTS as readonly string[]).includes(effect))
+    errors.push(notSupported(`${itemPath}.effect`, effect, TAINT_EFFECTS));
+  return errors;
+}
+
 /** Validates the tolerations of a pod or RuntimeClass. Source: ValidateTolerations. */
 export function validateTolerations(
   tolerations: readonly Toleration[] | undefined,
   path: string,
-  options: Pick<PodValidationOptions, "allowTaintTolerationComparisonOperators">,
+  options: TolerationValidationOptions,
 ): FieldError[] {
-  return (tolerations ?? []).flatMap((toleration, i) => {
-    const errors: FieldError[] = [];
-    const itemPath = `${path}[${i}]`;
-    const key = toleration.key ?? "";
-    const operator = toleration.operator ?? "";
-    const value = toleration.value ?? "";
-    const effect = toleration.effect ?? "";
-    if (key) errors.push(...validateLabelName(key, `${itemPath}.key`));
-    else if (operator !== "Exists")
-      errors.push(
-        invalid(
-          `${itemPath}.operator`,
-          typed(operator),
-          'operator must be Exists when `key` is empty, which means "match all values and all keys"',
-        ),
-      );
-    if (toleration.tolerationSeconds !== undefined && effect !== "NoExecute")
-      errors.push(
-        invalid(`${itemPath}.effect`, typed(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"),
-      );
-    switch (operator) {
-      case "Equal":
-      case "": {
-        const messages = isValidLabelValue(value);
-        if (messages.length > 0) errors.push(invalid(`${itemPath}.operator`, value, messages.join(";")));
-        break;
-      }
-      case "Exists":
-        if (value)
-          errors.push(invalid(`${itemPath}.operator`, value, "value must be empty when `operator` is 'Exists'"));
-        break;
-      case "Lt":
-      case "Gt":
-        if (!options.allowTaintTolerationComparisonOperators)
-          errors.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
-        else
-          for (const message of validateDecimalInteger(value))
-            errors.push(invalid(`${itemPath}.value`, value, message));
-        break;
-      default:
-        errors.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists"]));
-    }
-    if (effect && !(TAINT_EFFECTS as readonly string[]).includes(effect))
-      errors.push(notSupported(`${itemPath}.effect`, effect, TAINT_EFFECTS));
-    return errors;
-  });
+  return (tolerations ?? []).flatMap((toleration, i) => validateToleration(toleration, `${path}[${i}]`, options));
 }
 
 /** Returns the identity of a toleration: all fields except tolerationSeconds. */
@@ -330,54 +348,66 @@ const SPREAD_ACTIONS = ["DoNotSchedule", "ScheduleAnyway"];
 const NODE_INCLUSION_POLICIES = ["Honor", "Ignore"];
 const NOT_POSITIVE = "must be greater than zero";
 
+function validateMinDomains(minDomains: number | undefined, action: string, path: string): FieldError[] {
+  if (minDomains === undefined) return [];
+  const errors: FieldError[] = [];
+  if (minDomains <= 0) errors.push(invalid(path, minDomains, NOT_POSITIVE));
+  if (action !== "DoNotSchedule")
+    errors.push(invalid(path, minDomains, `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`));
+  return errors;
+}
+
+/** Validates the fields that select the pods to spread. */
+function validateSpreadSelector(
+  { labelSelector, matchLabelKeys }: TopologySpreadConstraint,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
+  const keyErrors = options.oldPodViolatesMatchLabelKeysValidation
+    ? validateMatchLabelKeysInTopologySpread(`${path}.matchLabelKeys`, matchLabelKeys, labelSelector)
+    : validateMatchLabelKeys(path, matchLabelKeys, undefined, labelSelector);
+  if (options.allowInvalidTopologySpreadConstraintLabelSelector) return keyErrors;
+  return [...keyErrors, ...validateLabelSelector(labelSelector, {}, `${path}.labelSelector`)];
+}
+
+function validateSpreadConstraint(
+  constraint: TopologySpreadConstraint,
+  isRepeated: boolean,
+  itemPath: string,
+  options: PodValidationOptions,
+): FieldError[] {
+  const topologyKey = constraint.topologyKey ?? "";
+  const action = constraint.whenUnsatisfiable ?? "";
+  const maxSkew = constraint.maxSkew ?? 0;
+
+  const errors: FieldError[] = [];
+  if (maxSkew <= 0) errors.push(invalid(`${itemPath}.maxSkew`, maxSkew, NOT_POSITIVE));
+  if (topologyKey === "") errors.push(required(`${itemPath}.topologyKey`, "can not be empty"));
+  if (!SPREAD_ACTIONS.includes(action))
+    errors.push(notSupported(`${itemPath}.whenUnsatisfiable`, action, SPREAD_ACTIONS));
+  if (isRepeated) errors.push(duplicate(`${itemPath}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`));
+  errors.push(...validateMinDomains(constraint.minDomains, action, `${itemPath}.minDomains`));
+  for (const field of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const) {
+    if (constraint[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(constraint[field]))
+      errors.push(notSupported(`${itemPath}.${field}`, constraint[field], NODE_INCLUSION_POLICIES));
+  }
+  return [...errors, ...validateSpreadSelector(constraint, itemPath, options)];
+}
+
 export function validateTopologySpreadConstraints(
   constraints: readonly TopologySpreadConstraint[] | undefined,
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
+  if (!constraints) return [];
+  const identities = constraints.map(({ topologyKey, whenUnsatisfiable }) =>
+    JSON.stringify([topologyKey ?? "", whenUnsatisfiable ?? ""]),
+  );
   // Search in reverse, because upstream reports the first of two duplicate constraints.
-  const isRepeated = repeats(
-    (constraints ?? [])
-      .map((constraint) => JSON.stringify([constraint.topologyKey ?? "", constraint.whenUnsatisfiable ?? ""]))
-      .reverse(),
-  ).toReversed();
-  return (constraints ?? []).flatMap((constraint, i) => {
-    const itemPath = `${path}[${i}]`;
-    const errors: FieldError[] = [];
-    const topologyKey = constraint.topologyKey ?? "";
-    const action = constraint.whenUnsatisfiable ?? "";
-    const maxSkew = constraint.maxSkew ?? 0;
-    if (maxSkew <= 0) errors.push(invalid(`${itemPath}.maxSkew`, maxSkew, NOT_POSITIVE));
-    if (topologyKey === "") errors.push(required(`${itemPath}.topologyKey`, "can not be empty"));
-    if (!SPREAD_ACTIONS.includes(action))
-      errors.push(notSupported(`${itemPath}.whenUnsatisfiable`, action, SPREAD_ACTIONS));
-    if (isRepeated[i])
-      errors.push(duplicate(`${itemPath}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`));
-    if (constraint.minDomains !== undefined) {
-      if (constraint.minDomains <= 0)
-        errors.push(invalid(`${itemPath}.minDomains`, constraint.minDomains, NOT_POSITIVE));
-      if (action !== "DoNotSchedule")
-        errors.push(
-          invalid(
-            `${itemPath}.minDomains`,
-            constraint.minDomains,
-            `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`,
-          ),
-        );
-    }
-    for (const field of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const)
-      if (constraint[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(constraint[field]))
-        errors.push(notSupported(`${itemPath}.${field}`, constraint[field], NODE_INCLUSION_POLICIES));
-    const selector = constraint.labelSelector;
-    if (options.oldPodViolatesMatchLabelKeysValidation)
-      errors.push(
-        ...validateMatchLabelKeysInTopologySpread(`${itemPath}.matchLabelKeys`, constraint.matchLabelKeys, selector),
-      );
-    else errors.push(...validateMatchLabelKeys(itemPath, constraint.matchLabelKeys, undefined, selector));
-    if (!options.allowInvalidTopologySpreadConstraintLabelSelector)
-      errors.push(...validateLabelSelector(selector, {}, `${itemPath}.labelSelector`));
-    return errors;
-  });
+  const isRepeated = repeats(identities.toReversed()).toReversed();
+  return constraints.flatMap((constraint, i) =>
+    validateSpreadConstraint(constraint, isRepeated[i], `${path}[${i}]`, options),
+  );
 }
 
 export function validateSchedulingGates(gates: PodSpec["schedulingGates"], path: string): FieldError[] {
@@ -398,9 +428,12 @@ export function validateOnlyDeletedSchedulingGates(
   path: string,
 ): FieldError[] {
   const oldNames = new Set((old ?? []).map((gate) => gate.name ?? ""));
-  const added = new Map<string, number>();
-  for (const [i, gate] of (next ?? []).entries()) if (!oldNames.has(gate.name ?? "")) added.set(gate.name ?? "", i);
-  return [...added].map(([name, i]) =>
+  const indexByAddedName = new Map<string, number>();
+  for (const [i, gate] of (next ?? []).entries()) {
+    const name = gate.name ?? "";
+    if (!oldNames.has(name)) indexByAddedName.set(name, i);
+  }
+  return [...indexByAddedName].map(([name, i]) =>
     forbidden(`${path}[${i}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`),
   );
 }

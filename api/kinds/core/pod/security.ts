@@ -27,6 +27,8 @@ import { validateLocalDescendingPath } from "./paths.js";
 import { visitContainers } from "./visit.js";
 
 const PROFILE_TYPES = ["Localhost", "RuntimeDefault", "Unconfined"];
+const MAX_APPARMOR_PROFILE_BYTES = 4095;
+/** Matches a sysctl name, whose segments are separated by dots or slashes. */
 const SYSCTL = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
 const INVALID_SYSCTL_MESSAGE =
   "must have at most 253 characters and match regex ^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
@@ -40,6 +42,7 @@ function validateSeccompProfile(profile: SeccompProfile | undefined, path: strin
   const type = profile.type ?? "";
   if (type === "") errors.push(required(`${path}.type`, "type is required when seccompProfile is set"));
   else if (!PROFILE_TYPES.includes(type)) errors.push(notSupported(`${path}.type`, type, PROFILE_TYPES));
+
   const fieldPath = `${path}.localhostProfile`;
   if (type === "Localhost") {
     if (profile.localhostProfile === undefined)
@@ -52,42 +55,39 @@ function validateSeccompProfile(profile: SeccompProfile | undefined, path: strin
   return errors;
 }
 
+function validateAppArmorProfileName(name: string | undefined, path: string): FieldError[] {
+  if (!name) return [required(path, "must be set when AppArmor type is Localhost")];
+  const errors: FieldError[] = [];
+  if (name.trim() !== name) errors.push(invalid(path, name, "must not be padded with whitespace"));
+  if (byteLength(name) > MAX_APPARMOR_PROFILE_BYTES) errors.push(tooLong(path, MAX_APPARMOR_PROFILE_BYTES));
+  return errors;
+}
+
 /** Validates an AppArmor profile, from a field or an annotation. Source: ValidateAppArmorProfileField. */
 export function validateAppArmorProfile(profile: AppArmorProfile | undefined, path: string): FieldError[] {
   if (!profile) return [];
-  const errors: FieldError[] = [];
   const fieldPath = `${path}.localhostProfile`;
   const localhostProfile = profile.localhostProfile;
   switch (profile.type ?? "") {
     case "Localhost":
-      if (localhostProfile === undefined)
-        errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
-      else {
-        if (localhostProfile.trim() !== localhostProfile)
-          errors.push(invalid(fieldPath, localhostProfile, "must not be padded with whitespace"));
-        else if (localhostProfile === "")
-          errors.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
-        if (byteLength(localhostProfile) > 4095) errors.push(tooLong(fieldPath, 4095));
-      }
-      break;
+      return validateAppArmorProfileName(localhostProfile, fieldPath);
     case "RuntimeDefault":
     case "Unconfined":
-      if (localhostProfile !== undefined)
-        errors.push(invalid(fieldPath, typed(localhostProfile), "can only be set when AppArmor type is Localhost"));
-      break;
+      if (localhostProfile === undefined) return [];
+      return [invalid(fieldPath, typed(localhostProfile), "can only be set when AppArmor type is Localhost")];
     case "":
-      errors.push(required(`${path}.type`, "type is required when appArmorProfile is set"));
-      break;
+      return [required(`${path}.type`, "type is required when appArmorProfile is set")];
     default:
-      errors.push(notSupported(`${path}.type`, profile.type, PROFILE_TYPES));
+      return [notSupported(`${path}.type`, profile.type, PROFILE_TYPES)];
   }
-  return errors;
 }
 
+/** The two formats of a Windows domain name. */
 const NETBIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
 const WINDOWS_DNS =
   /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
 
+/** Validates a name of the form `USER` or `DOMAIN\USER`. */
 function validateWindowsUserName(name: string): string[] {
   if (name === "") return ["runAsUserName cannot be an empty string"];
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the rule is about control characters
@@ -95,6 +95,7 @@ function validateWindowsUserName(name: string): string[] {
   const parts = name.split("\\");
   if (parts.length > 2) return ["runAsUserName cannot contain more than one backslash"];
   const [domain, user] = parts.length === 2 ? (parts as [string, string]) : [undefined, parts[0]];
+
   const result: string[] = [];
   if (byteLength(domain ?? "") >= 256) result.push("runAsUserName's Domain length must be under 256 characters");
   if (domain !== undefined && !NETBIOS.test(domain) && !WINDOWS_DNS.test(domain))
@@ -111,16 +112,44 @@ function validateWindowsOptions(options: WindowsSecurityContextOptions | undefin
   if (!options) return [];
   const errors: FieldError[] = [];
   const { gmsaCredentialSpecName: specName, gmsaCredentialSpec: spec, runAsUserName: user } = options;
-  if (specName !== undefined)
+  if (specName !== undefined) {
     for (const message of isDNS1123Subdomain(specName))
       errors.push(invalid(`${path}.gmsaCredentialSpecName`, typed(specName), message));
+  }
   if (spec === "")
     errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec cannot be an empty string"));
   else if (spec !== undefined && byteLength(spec) > 65536)
     errors.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec size must be under 64 KiB"));
-  if (user !== undefined)
+  if (user !== undefined) {
     for (const message of validateWindowsUserName(user))
       errors.push(invalid(`${path}.runAsUserName`, typed(user), message));
+  }
+  return errors;
+}
+
+function validateProcMount(procMount: string | undefined, hostUsers: boolean, path: string): FieldError[] {
+  if (procMount === undefined || procMount === "Default") return [];
+  if (procMount !== "Unmasked") return [notSupported(path, procMount, ["Default", "Unmasked"])];
+  return hostUsers ? [invalid(path, procMount, "`hostUsers` must be false to use `Unmasked`")] : [];
+}
+
+/** Reports the settings that contradict `allowPrivilegeEscalation: false`. */
+function validatePrivilegeEscalation(
+  context: SecurityContext,
+  path: string,
+  options: PodValidationOptions,
+): FieldError[] {
+  if (context.allowPrivilegeEscalation !== false) return [];
+  const errors: FieldError[] = [];
+  const badValue = showInternal("SecurityContext", context);
+  if (context.privileged)
+    errors.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
+  for (const capability of context.capabilities?.add ?? []) {
+    if (capability === "CAP_SYS_ADMIN" && !options.allowSysAdminWhenPrivilegeEscalationFalse)
+      errors.push(
+        invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN"),
+      );
+  }
   return errors;
 }
 
@@ -135,33 +164,15 @@ export function validateSecurityContext(
   options: PodValidationOptions,
 ): FieldError[] {
   if (!context) return [];
-  const errors = [
+  return [
     ...validateId(`${path}.runAsUser`, context.runAsUser, isValidUserID),
     ...validateId(`${path}.runAsGroup`, context.runAsGroup, isValidGroupID),
+    ...validateProcMount(context.procMount, hostUsers, `${path}.procMount`),
+    ...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`),
+    ...validatePrivilegeEscalation(context, path, options),
+    ...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`),
+    ...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`),
   ];
-  if (context.procMount !== undefined) {
-    if (!["Default", "Unmasked"].includes(context.procMount))
-      errors.push(notSupported(`${path}.procMount`, context.procMount, ["Default", "Unmasked"]));
-    if (hostUsers && context.procMount === "Unmasked")
-      errors.push(invalid(`${path}.procMount`, context.procMount, "`hostUsers` must be false to use `Unmasked`"));
-  }
-  errors.push(...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`));
-  if (context.allowPrivilegeEscalation === false) {
-    const badValue = showInternal("SecurityContext", context);
-    if (context.privileged)
-      errors.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
-    for (const capability of context.capabilities?.add ?? [])
-      if (capability === "CAP_SYS_ADMIN" && !options.allowSysAdminWhenPrivilegeEscalationFalse)
-        errors.push(
-          invalid(
-            path,
-            badValue,
-            "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN",
-          ),
-        );
-  }
-  errors.push(...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`));
-  return [...errors, ...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`)];
 }
 
 function validateSysctls(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
@@ -191,16 +202,6 @@ export const validateShareProcessNamespace = (spec: PodSpec, path: string): Fiel
  */
 export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   const context = spec.securityContext ?? {};
-  const errors = [
-    ...validateId(`${path}.fsGroup`, context.fsGroup, isValidGroupID),
-    ...validateId(`${path}.runAsUser`, context.runAsUser, isValidUserID),
-    ...validateId(`${path}.runAsGroup`, context.runAsGroup, isValidGroupID),
-    ...(context.supplementalGroups ?? []).flatMap((gid, i) =>
-      validateId(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID),
-    ),
-  ];
-  if (!options.features.InternalTypesMatchV1) errors.push(...validateShareProcessNamespace(spec, path));
-  errors.push(...validateSysctls(spec, `${path}.sysctls`, options));
   const validateEnumField = (
     field: "fsGroupChangePolicy" | "supplementalGroupsPolicy" | "seLinuxChangePolicy",
     supported: readonly string[],
@@ -208,17 +209,25 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
     context[field] === undefined || supported.includes(context[field])
       ? []
       : [notSupported(`${path}.${field}`, context[field], supported)];
-  errors.push(...validateEnumField("fsGroupChangePolicy", ["Always", "OnRootMismatch"]));
-  errors.push(...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`));
-  errors.push(...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`));
-  errors.push(...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`));
-  errors.push(...validateEnumField("supplementalGroupsPolicy", ["Merge", "Strict"]));
+  const seLinuxChangePolicies = options.allowOnlyRecursiveSELinuxChangePolicy
+    ? ["Recursive"]
+    : ["MountOption", "Recursive"];
+
   return [
-    ...errors,
-    ...validateEnumField(
-      "seLinuxChangePolicy",
-      options.allowOnlyRecursiveSELinuxChangePolicy ? ["Recursive"] : ["MountOption", "Recursive"],
+    ...validateId(`${path}.fsGroup`, context.fsGroup, isValidGroupID),
+    ...validateId(`${path}.runAsUser`, context.runAsUser, isValidUserID),
+    ...validateId(`${path}.runAsGroup`, context.runAsGroup, isValidGroupID),
+    ...(context.supplementalGroups ?? []).flatMap((gid, i) =>
+      validateId(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID),
     ),
+    ...(options.features.InternalTypesMatchV1 ? [] : validateShareProcessNamespace(spec, path)),
+    ...validateSysctls(spec, `${path}.sysctls`, options),
+    ...validateEnumField("fsGroupChangePolicy", ["Always", "OnRootMismatch"]),
+    ...validateSeccompProfile(context.seccompProfile, `${path}.seccompProfile`),
+    ...validateWindowsOptions(context.windowsOptions, `${path}.windowsOptions`),
+    ...validateAppArmorProfile(context.appArmorProfile, `${path}.appArmorProfile`),
+    ...validateEnumField("supplementalGroupsPolicy", ["Merge", "Strict"]),
+    ...validateEnumField("seLinuxChangePolicy", seLinuxChangePolicies),
   ];
 }
 
@@ -244,6 +253,7 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
       );
     if (containerHostProcess ?? podHostProcess) hostProcessCount++;
   }
+
   if (hostProcessCount === 0) return errors;
   if (hostProcessCount !== visitContainers(spec, path).length)
     errors.push(
@@ -272,9 +282,11 @@ export function validateHostUsers(spec: PodSpec, path: string, options: PodValid
     errors.push(forbidden(`${path}.hostNetwork`, message));
   if (spec.hostPID) errors.push(forbidden(`${path}.HostPID`, message));
   if (spec.hostIPC) errors.push(forbidden(`${path}.HostIPC`, message));
-  if (!options.allowUserNamespacesWithVolumeDevices)
-    for (const [container, containerPath] of visitContainers(spec, path))
-      if (container.volumeDevices?.length) errors.push(forbidden(`${containerPath}.volumeDevices`, message));
+  if (options.allowUserNamespacesWithVolumeDevices) return errors;
+
+  for (const [container, containerPath] of visitContainers(spec, path)) {
+    if (container.volumeDevices?.length) errors.push(forbidden(`${containerPath}.volumeDevices`, message));
+  }
   return errors;
 }
 
@@ -309,46 +321,53 @@ const CONTAINER_FIELDS_NOT_ON_WINDOWS = [
   "runAsGroup",
 ] as const;
 
+function validateLinuxPod(spec: PodSpec, path: string): FieldError[] {
+  const message = "windows options cannot be set for a linux pod";
+  const errors = spec.securityContext?.windowsOptions
+    ? [forbidden(`${path}.securityContext.windowsOptions`, message)]
+    : [];
+  for (const [container, containerPath] of visitContainers(spec, path)) {
+    if (container.securityContext?.windowsOptions)
+      errors.push(forbidden(`${containerPath}.securityContext.windowsOptions`, message));
+  }
+  return errors;
+}
+
+const isInSecurityContext = (field: string): boolean => field.startsWith("securityContext.");
+
+/** Whether the pod sets a field of `POD_FIELDS_NOT_ON_WINDOWS`. */
+function isPodFieldSet(spec: PodSpec, field: string): boolean {
+  const parent = isInSecurityContext(field) ? (spec.securityContext ?? {}) : spec;
+  const key = field.slice(field.lastIndexOf(".") + 1);
+  const value = (parent as Record<string, unknown>)[key];
+  // These two are plain booleans upstream, so false counts as unset.
+  if (key === "hostPID" || key === "hostIPC") return value === true;
+  if (key === "sysctls") return Array.isArray(value) && value.length > 0;
+  return value !== undefined && value !== null;
+}
+
+function validateWindowsPod(spec: PodSpec, path: string, features: Features): FieldError[] {
+  const podFields = POD_FIELDS_NOT_ON_WINDOWS.filter((field) => isPodFieldSet(spec, field));
+  // With InternalTypesMatchV1, the errors for `securityContext` fields come first.
+  if (features.InternalTypesMatchV1)
+    podFields.sort((a, b) => Number(isInSecurityContext(b)) - Number(isInSecurityContext(a)));
+  const errors = podFields.map((field) => forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
+
+  for (const [container, containerPath] of visitContainers(spec, path)) {
+    for (const field of CONTAINER_FIELDS_NOT_ON_WINDOWS) {
+      if (container.securityContext?.[field] !== undefined)
+        errors.push(forbidden(`${containerPath}.securityContext.${field}`, NOT_ON_WINDOWS));
+    }
+  }
+  return errors;
+}
+
 /** Validates `spec.os`: its name, and the fields that this operating system does not support. */
 export function validateOS(spec: PodSpec, path: string, features: Features): FieldError[] {
   if (!spec.os) return [];
   const name = spec.os.name ?? "";
   if (name === "") return [required(`${path}.os.name`)];
-  if (name === "linux") {
-    const message = "windows options cannot be set for a linux pod";
-    const errors = spec.securityContext?.windowsOptions
-      ? [forbidden(`${path}.securityContext.windowsOptions`, message)]
-      : [];
-    for (const [container, containerPath] of visitContainers(spec, path))
-      if (container.securityContext?.windowsOptions)
-        errors.push(forbidden(`${containerPath}.securityContext.windowsOptions`, message));
-    return errors;
-  }
-  if (name !== "windows") return [notSupported(`${path}.os`, name, ["linux", "windows"])];
-  const errors: FieldError[] = [];
-  // With InternalTypesMatchV1, the errors for `securityContext` fields come first.
-  const rank = (field: string): number => Number(!field.startsWith("securityContext."));
-  const fields = features.InternalTypesMatchV1
-    ? POD_FIELDS_NOT_ON_WINDOWS.toSorted((a, b) => rank(a) - rank(b))
-    : POD_FIELDS_NOT_ON_WINDOWS;
-  for (const field of fields) {
-    const parent = (field.startsWith("securityContext.") ? (spec.securityContext ?? {}) : spec) as Record<
-      string,
-      unknown
-    >;
-    const key = field.slice(field.lastIndexOf(".") + 1);
-    const value = parent[key];
-    // Decide what counts as set: true for hostPID and hostIPC (plain booleans upstream), non-empty for sysctls, and
-    // present for other fields.
-    let isSet: boolean;
-    if (key === "hostPID" || key === "hostIPC") isSet = value === true;
-    else if (key === "sysctls") isSet = Array.isArray(value) && value.length > 0;
-    else isSet = value !== undefined && value !== null;
-    if (isSet) errors.push(forbidden(`${path}.${field}`, NOT_ON_WINDOWS));
-  }
-  for (const [container, containerPath] of visitContainers(spec, path))
-    for (const field of CONTAINER_FIELDS_NOT_ON_WINDOWS)
-      if (container.securityContext?.[field] !== undefined)
-        errors.push(forbidden(`${containerPath}.securityContext.${field}`, NOT_ON_WINDOWS));
-  return errors;
+  if (name === "linux") return validateLinuxPod(spec, path);
+  if (name === "windows") return validateWindowsPod(spec, path, features);
+  return [notSupported(`${path}.os`, name, ["linux", "windows"])];
 }

@@ -2,6 +2,7 @@ import { pod as pods } from "../../../../api/kinds/core/pod/index.js";
 import { storagePrefix } from "../../../../api/kinds/kind.js";
 import { evaluatePodSecurity, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
 import { nameOf, type Standard } from "../../../../api/kinds/podsecurity/standards.js";
+import type { Release } from "../../../../api/kinds/releases/types.js";
 import type { Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 import { decodeEntry } from "../../objects.js";
 import type { DecisionServices, RequestContext } from "../../types.js";
@@ -9,6 +10,53 @@ import type { PodSecurityRules } from "./rules.js";
 
 const MAX_PODS = 3000;
 const MAX_MS = 1000;
+
+/** Checks pods against a standard, and tracks the violations and the remaining budget of pods and time. */
+class ExistingPodsCheck {
+  private readonly startTime = performance.now();
+  private readonly timeLimitMs: number;
+  private readonly podNamesByReasons = new Map<string, string[]>();
+  private checkedCount = 0;
+
+  constructor(
+    private readonly standard: Standard,
+    private readonly release: Release,
+    deadline: RequestContext["deadline"],
+  ) {
+    // Use at most half of the request's remaining time.
+    this.timeLimitMs = deadline ? Math.min(MAX_MS, (deadline.until - this.startTime) / 2) : MAX_MS;
+  }
+
+  /** Whether another pod may be checked within the given fraction of the time limit. */
+  hasBudget(timeFraction = 1): boolean {
+    return this.checkedCount < MAX_PODS && performance.now() - this.startTime < this.timeLimitMs * timeFraction;
+  }
+
+  evaluate({ metadata, spec }: Pod): void {
+    this.checkedCount++;
+    const reasons = reasonsOf(evaluatePodSecurity(this.standard, metadata, spec, this.release));
+    if (!reasons) return;
+    const names = this.podNamesByReasons.get(reasons) ?? [];
+    names.push(metadata.name ?? "");
+    this.podNamesByReasons.set(reasons, names);
+  }
+
+  /** `eligibleCount` is the number of pods that should have been checked. */
+  warnings(namespace: string, eligibleCount: number): string[] {
+    const { standard, checkedCount, podNamesByReasons } = this;
+    const headings: string[] = [];
+    if (checkedCount < eligibleCount)
+      headings.push(
+        `new PodSecurity enforce level only checked against the first ${checkedCount} of ${eligibleCount} existing pods`,
+      );
+    if (podNamesByReasons.size > 0)
+      headings.push(
+        `existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`,
+      );
+    const violations = [...podNamesByReasons].map(([reasons, names]) => `${summarizePodNames(names)}: ${reasons}`);
+    return [...headings, ...violations.sort()];
+  }
+}
 
 /** Returns warnings for existing pods that violate a standard. The check stops at a pod limit or a time limit. */
 export function evaluatePodsInNamespace(
@@ -18,22 +66,7 @@ export function evaluatePodsInNamespace(
   { deadline }: RequestContext,
   services: DecisionServices,
 ): string[] {
-  const startTime = performance.now();
-  // use at most half of the request's remaining time
-  const timeLimitMs = Math.min(MAX_MS, deadline ? (deadline.until - startTime) / 2 : MAX_MS);
-  const podsByReason = new Map<string, string[]>();
-  let checkedCount = 0;
-  const hasBudget = (timeFraction: number): boolean =>
-    checkedCount < MAX_PODS && performance.now() - startTime < timeLimitMs * timeFraction;
-  const check = ({ metadata, spec }: Pod): void => {
-    checkedCount++;
-    const reasons = reasonsOf(evaluatePodSecurity(standard, metadata, spec, services.kinds.release));
-    if (!reasons) return;
-    const names = podsByReason.get(reasons) ?? [];
-    names.push(metadata.name ?? "");
-    podsByReason.set(reasons, names);
-  };
-
+  const check = new ExistingPodsCheck(standard, services.kinds.release, deadline);
   const { entries } = services.store.list(`${storagePrefix(pods)}${namespace}/`);
   let eligibleCount = entries.length;
   const checkedControllers = new Set<string | undefined>();
@@ -42,7 +75,9 @@ export function evaluatePodsInNamespace(
   const postponed: Pod[] = [];
   for (const [i, entry] of entries.entries()) {
     // If pods have been postponed, reserve half of the time for them.
-    if (i > 0 && !hasBudget(postponed.length > 0 ? 0.5 : 1)) break;
+    const timeFraction = postponed.length > 0 ? 0.5 : 1;
+    if (i > 0 && !check.hasBudget(timeFraction)) break;
+
     const pod = decodeEntry(entry, pods);
     const controllerUid = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
     const { runtimeClassName } = pod.spec;
@@ -51,22 +86,14 @@ export function evaluatePodsInNamespace(
     else if (controllerUid && checkedControllers.has(controllerUid)) postponed.push(pod);
     else {
       checkedControllers.add(controllerUid);
-      check(pod);
+      check.evaluate(pod);
     }
   }
-  for (const pod of postponed) if (hasBudget(1)) check(pod);
 
-  return [
-    ...(checkedCount < eligibleCount
-      ? [
-          `new PodSecurity enforce level only checked against the first ${checkedCount} of ${eligibleCount} existing pods`,
-        ]
-      : []),
-    ...(podsByReason.size > 0
-      ? [`existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`]
-      : []),
-    ...[...podsByReason].map(([reasons, names]) => `${summarizePodNames(names)}: ${reasons}`).sort(),
-  ];
+  for (const pod of postponed) {
+    if (check.hasBudget()) check.evaluate(pod);
+  }
+  return check.warnings(namespace, eligibleCount);
 }
 
 /** Summarizes pod names, as in `a` or `a (and 2 other pods)`. */

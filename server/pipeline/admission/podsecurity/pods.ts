@@ -64,12 +64,9 @@ export function validatePod(
   ctx: RequestContext,
   services: DecisionServices,
 ): void {
-  if (
-    IGNORED_SUBRESOURCES.has(attributes.subresource) ||
-    !isWriteOf(attributes, PODS, attributes.subresource) ||
-    checkAndAuditExemption(rules, attributes, ctx)
-  )
-    return;
+  if (IGNORED_SUBRESOURCES.has(attributes.subresource) || !isWriteOf(attributes, PODS, attributes.subresource)) return;
+  if (checkAndAuditExemption(rules, attributes, ctx)) return;
+
   const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
   if (!namespace) throw internalError(`failed to lookup namespace "${attributes.namespace}"`);
   const namespacePolicy = parsePolicy(namespace.metadata.labels, rules.defaults);
@@ -92,15 +89,20 @@ export function validatePodController(
   services: DecisionServices,
 ): void {
   // Trusted requests get no warnings, so checking them is useful only if they are audited.
-  if ((ctx.trusted && !ctx.annotate) || checkAndAuditExemption(rules, attributes, ctx)) return;
+  if (ctx.trusted && !ctx.annotate) return;
+  if (checkAndAuditExemption(rules, attributes, ctx)) return;
+
   const namespace = lookupObject(services, NAMESPACES, attributes.namespace);
-  if (!namespace)
+  if (!namespace) {
     addAuditAnnotation(
       ctx,
       "error",
       `failed to lookup namespace "${attributes.namespace}": namespaces "${attributes.namespace}" not found`,
     );
-  if (!namespace || !template) return;
+    return;
+  }
+  if (!template) return;
+
   const namespacePolicy = parsePolicy(namespace.metadata.labels, rules.defaults);
   const { audit, warn } = namespacePolicy.policy;
   if (namespacePolicy.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
@@ -113,23 +115,24 @@ function checkAndAuditExemption(
   { namespace }: AdmissionAttributes,
   ctx: RequestContext,
 ): boolean {
-  const reason = exemptNamespaces.has(namespace) ? "namespace" : exemptUsers.has(ctx.user.name) ? "user" : undefined;
-  if (reason) addAuditAnnotation(ctx, "exempt", reason);
-  return reason !== undefined;
+  const isNamespaceExempt = exemptNamespaces.has(namespace);
+  if (!isNamespaceExempt && !exemptUsers.has(ctx.user.name)) return false;
+  addAuditAnnotation(ctx, "exempt", isNamespaceExempt ? "namespace" : "user");
+  return true;
 }
 
 /** Whether an update changes images or adds containers, and so must be re-evaluated. */
 function isSignificantPodUpdate(updated: PodSpec, old: PodSpec): boolean {
   const imagesDiffer = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
     containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);
-  const findOldContainer = (name: string | undefined) =>
-    old.ephemeralContainers?.find((container) => container.name === name);
+  const isNewOrChangedEphemeral = ({ name, image }: Pick<Container, "name" | "image">): boolean => {
+    const before = old.ephemeralContainers?.find((container) => container.name === name);
+    return !before || before.image !== image;
+  };
   return (
     imagesDiffer(updated.containers, old.containers) ||
     imagesDiffer(updated.initContainers, old.initContainers) ||
-    (updated.ephemeralContainers ?? []).some(
-      ({ name, image }) => !findOldContainer(name) || findOldContainer(name)?.image !== image,
-    )
+    (updated.ephemeralContainers ?? []).some(isNewOrChangedEphemeral)
   );
 }
 
@@ -146,7 +149,7 @@ function evaluatePod(
   { policy, errors }: NamespacePolicy,
   ctx: RequestContext,
 ): void {
-  // enforce only on pods, not on pod templates
+  // The `enforce` standard applies only to pods, not to the pod templates of workloads.
   const isEnforced = pod === attributes.object;
   const { spec = { containers: [] }, metadata = {} } = pod;
   if (rules.exemptRuntimeClasses.has(spec.runtimeClassName)) {
@@ -159,6 +162,7 @@ function evaluatePod(
       "error",
       `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`,
     );
+
   const descriptionByStandard = new Map<string, string>();
   /** Describes how the pod violates a standard. Empty if it complies. */
   const describeViolations = (standard: Standard): string => {
@@ -171,6 +175,7 @@ function evaluatePod(
     }
     return description;
   };
+
   const { enforce, audit, warn } = policy;
   if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", nameOf(enforce));
   if (ctx.annotate && describeViolations(audit))

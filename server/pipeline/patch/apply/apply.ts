@@ -84,27 +84,38 @@ const stringOrEmpty = (value: unknown): string => (typeof value === "string" ? v
 export function apply(context: ApplyContext): ServerSideApplyResult {
   const { patchObject } = context;
   const type = getMergeType(context.schema, context.release);
-  // the last part of a schema's name is its kind
+  // The last part of a schema's name is its kind.
   const kind = bareName(context.schema.name);
   if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind }))
     throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
+
   const state = initialApplyState(context, type, kind);
   let result: ApiObject | undefined;
   try {
     result = tryApply(context, type, state, context.force === true);
   } catch (error) {
     if (!(error instanceof FieldConflictsError)) throw error;
-    if (context.manager !== "kubectl") throw conflictError(error.list);
-    // kubectl may take over the fields that it set with client-side apply. Ignore conflicts on fields whose live values
-    // still match the last-applied annotation.
-    const clientSideFields = ownedByLastApplied(type, state.live, context.apiVersion);
-    if (!clientSideFields) throw conflictError(error.list);
-    const remainingConflicts = error.list.filter((conflict) => !has(clientSideFields, conflict.path));
+    const remainingConflicts = withoutClientSideConflicts(context, type, state.live, error.list);
     if (remainingConflicts.length) throw conflictError(remainingConflicts);
     const force = true;
     result = tryApply(context, type, state, force);
   }
   return buildApplyResult(context, state, result);
+}
+
+/**
+ * kubectl may take over the fields that it set with client-side apply. For kubectl, this drops the conflicts on fields
+ * whose live values still match the last-applied annotation.
+ */
+function withoutClientSideConflicts(
+  context: ApplyContext,
+  type: MergeType,
+  live: ApiObject,
+  conflicts: readonly Conflict[],
+): readonly Conflict[] {
+  if (context.manager !== "kubectl") return conflicts;
+  const clientSideFields = ownedByLastApplied(type, live, context.apiVersion);
+  return clientSideFields ? conflicts.filter((conflict) => !has(clientSideFields, conflict.path)) : conflicts;
 }
 
 interface ApplyState {
@@ -123,6 +134,7 @@ function initialApplyState(context: ApplyContext, type: MergeType, kind: string)
   } catch (error) {
     throw bareError(`failed to decode managed fields: ${expectedMessage(error)}`);
   }
+
   if (managed.size === 0 && context.live) {
     const mismatches = findTypeMismatches(type, live);
     if (mismatches.length) {
@@ -174,70 +186,90 @@ function unknownFieldPredicate({
  * unchanged. `state.managed` is updated only on success.
  */
 function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): ApiObject | undefined {
-  const { patchObject, apiVersion } = context;
-  if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
-  const baseType = withoutViews(type);
-  const errors = validate(baseType, patchObject, false, unknownFieldPredicate(context));
-  if (errors.length)
-    throw bareError(
-      `failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(errors)}`,
-    );
-  const mismatches = findTypeMismatches(type, state.live);
-  if (mismatches.length)
-    throw bareError(
-      `failed to create typed live object (${describeObject(state.live)}): ${formatTypeErrors(mismatches)}`,
-    );
+  assertWellTyped(context, type, state.live);
+
   const managed: ManagedFields = new Map(state.managed);
-  try {
-    reconcileManaged(context, type, state.live, managed);
-  } catch (error) {
-    throw error instanceof VersionConversionError ? bareError(error.message) : error;
-  }
-  const manager = context.manager || "unknown";
-  const subresource = context.subresource ?? "";
-  // If some managers use another API version, a custom object must be converted to prune its fields. Built-in kinds
-  // (which have `type.go`) skip the conversion, because their versions have nearly the same fields.
-  const needsConversion = !type.go && [...managed.values()].some((item) => item.apiVersion !== apiVersion);
-  const converter = needsConversion ? createManagerConverter(context) : undefined;
   let next: ApiObject | undefined;
   try {
-    next = applyConfiguration({
-      type: baseType,
-      live: state.live,
-      config: patchObject,
-      managed,
-      manager,
-      apiVersion,
-      subresource,
-      filter: createFieldFilter(context),
-      other: (version, from, to) =>
-        createVersionDiffer(
-          context,
-          from as ApiObject,
-          to as ApiObject,
-          compare(baseType, from, to, isManagedFields),
-        )(version),
-      force,
-      pruneAcross:
-        converter &&
-        ((merged, managers, lastApplied) =>
-          pruneAcrossVersions(merged as ApiObject, managers, lastApplied, apiVersion, converter)),
-    }) as ApiObject | undefined;
+    reconcileManaged(context, type, state.live, managed);
+    next = mergeConfiguration(context, type, { live: state.live, managed }, force);
   } catch (error) {
     if (error instanceof VersionConversionError) throw bareError(error.message);
     if (error instanceof MergeError) throw bareError(`failed to merge config: ${formatTypeErrors(error.errors)}`);
     throw error;
   }
-  const id = managerIdentifier(manager, "Apply", apiVersion, subresource);
-  const applier = managed.get(id);
-  if (applier) {
-    const set = stripMeta(applier.set);
-    if (set.members.size === 0 && set.children.size === 0) managed.delete(id);
-    // the manager's time changes with every apply that changes the object
-    else managed.set(id, { ...applier, set, time: next ? truncateToSeconds(context.nowIso) : applier.time });
-  }
+
+  finishApplierEntry(context, managed, next !== undefined);
   state.managed = managed;
   return next;
+}
+
+/** Throws if the configuration sets managedFields, or if it or the live object does not match the schema. */
+function assertWellTyped(context: ApplyContext, type: MergeType, live: ApiObject): void {
+  const { patchObject } = context;
+  if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
+
+  const errors = validate(withoutViews(type), patchObject, false, unknownFieldPredicate(context));
+  if (errors.length)
+    throw bareError(
+      `failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(errors)}`,
+    );
+
+  const mismatches = findTypeMismatches(type, live);
+  if (mismatches.length)
+    throw bareError(`failed to create typed live object (${describeObject(live)}): ${formatTypeErrors(mismatches)}`);
+}
+
+const applierName = ({ manager }: ApplyContext): string => manager || "unknown";
+
+/** Returns the merged object, or undefined if it is unchanged. Updates `managed` in place. */
+function mergeConfiguration(
+  context: ApplyContext,
+  type: MergeType,
+  { live, managed }: ApplyState,
+  force: boolean,
+): ApiObject | undefined {
+  const { patchObject, apiVersion, subresource = "" } = context;
+  const baseType = withoutViews(type);
+  // If some managers use another API version, a custom object must be converted to prune its fields. Built-in kinds
+  // (which have `type.go`) skip the conversion, because their versions have nearly the same fields.
+  const needsConversion = !type.go && [...managed.values()].some((item) => item.apiVersion !== apiVersion);
+  const converter = needsConversion ? createManagerConverter(context) : undefined;
+
+  return applyConfiguration({
+    type: baseType,
+    live,
+    config: patchObject,
+    managed,
+    manager: applierName(context),
+    apiVersion,
+    subresource,
+    filter: createFieldFilter(context),
+    other: (version, from, to) => {
+      const comparison = compare(baseType, from, to, isManagedFields);
+      const diffInVersion = createVersionDiffer(context, from as ApiObject, to as ApiObject, comparison);
+      return diffInVersion(version);
+    },
+    force,
+    pruneAcross:
+      converter &&
+      ((merged, managers, lastApplied) =>
+        pruneAcrossVersions(merged as ApiObject, managers, lastApplied, apiVersion, converter)),
+  }) as ApiObject | undefined;
+}
+
+/**
+ * Removes the metadata fields that nobody owns from the applier's entry, and drops the entry if nothing is left. The
+ * entry's time changes with every apply that changes the object.
+ */
+function finishApplierEntry(context: ApplyContext, managed: ManagedFields, hasChangedObject: boolean): void {
+  const id = managerIdentifier(applierName(context), "Apply", context.apiVersion, context.subresource ?? "");
+  const applier = managed.get(id);
+  if (!applier) return;
+
+  const set = stripMeta(applier.set);
+  if (set.members.size === 0 && set.children.size === 0) managed.delete(id);
+  else managed.set(id, { ...applier, set, time: hasChangedObject ? truncateToSeconds(context.nowIso) : applier.time });
 }
 
 function buildApplyResult(
@@ -279,10 +311,11 @@ function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string
   if (!lastApplied || typeof lastApplied.kind !== "string" || lastApplied.apiVersion !== apiVersion) return undefined;
   const baseType = withoutViews(type);
   if (validate(baseType, live, false).length || validate(baseType, lastApplied, false).length) return undefined;
-  const comparison = compare(baseType, lastApplied, live);
-  return difference(
-    difference(difference(toFieldSet(baseType, lastApplied), comparison.modified), comparison.added),
-    comparison.removed,
+
+  const { modified, added, removed } = compare(baseType, lastApplied, live);
+  return [modified, added, removed].reduce(
+    (fields, changed) => difference(fields, changed),
+    toFieldSet(baseType, lastApplied),
   );
 }
 
@@ -320,19 +353,21 @@ function conflictError(list: readonly Conflict[]): ApiError {
     message: `conflict with ${printManager(conflict)}`,
     field: printPath(conflict.path),
   }));
-  const [firstConflict] = list;
-  let message: string;
-  if (list.length === 1 && firstConflict) {
-    message = `Apply failed with 1 conflict: conflict with ${printManager(firstConflict)}: ${printPath(firstConflict.path)}`;
-  } else {
-    const lines: string[] = [];
-    let previousManagerId: string | undefined;
-    for (const conflict of list) {
-      if (conflict.id !== previousManagerId) lines.push(`conflicts with ${printManager(conflict)}:`);
-      previousManagerId = conflict.id;
-      lines.push(`- ${printPath(conflict.path)}`);
-    }
-    message = `Apply failed with ${list.length} conflicts: ${lines.join("\n")}`;
+  return customError(409, "Conflict", conflictMessage(list), { causes });
+}
+
+function conflictMessage(list: readonly Conflict[]): string {
+  if (list.length === 1) {
+    const [conflict] = list;
+    return `Apply failed with 1 conflict: conflict with ${printManager(conflict)}: ${printPath(conflict.path)}`;
   }
-  return customError(409, "Conflict", message, { causes });
+
+  const lines: string[] = [];
+  let previousManagerId: string | undefined;
+  for (const conflict of list) {
+    if (conflict.id !== previousManagerId) lines.push(`conflicts with ${printManager(conflict)}:`);
+    previousManagerId = conflict.id;
+    lines.push(`- ${printPath(conflict.path)}`);
+  }
+  return `Apply failed with ${list.length} conflicts: ${lines.join("\n")}`;
 }

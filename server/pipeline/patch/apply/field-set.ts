@@ -106,15 +106,53 @@ export function equal(a: FieldSet, b: FieldSet): boolean {
   return true;
 }
 
-export function union(a: FieldSet, b: FieldSet): FieldSet {
-  if (a === b || (b.members.size === 0 && b.children.size === 0)) return a;
-  if (a.members.size === 0 && a.children.size === 0) return b;
-  let members: Set<string> | undefined;
-  for (const member of b.members) {
-    if (a.members.has(member)) continue;
-    members ??= new Set(a.members);
-    members.add(member);
+/** Unlike `isEmpty`, this looks only at the node itself, and is false if the node has an empty child. */
+const hasNoElements = ({ members, children }: FieldSet): boolean => members.size === 0 && children.size === 0;
+
+/** Returns `set` itself if it already has these members and children. */
+const withParts = (set: FieldSet, members: FieldSet["members"], children: FieldSet["children"]): FieldSet =>
+  members === set.members && children === set.children ? set : { members, children };
+
+/** Copies `members` only if something is added. */
+function withMembers(members: ReadonlySet<string>, added: ReadonlySet<string>): ReadonlySet<string> {
+  let copy: Set<string> | undefined;
+  for (const member of added) {
+    if (members.has(member)) continue;
+    copy ??= new Set(members);
+    copy.add(member);
   }
+  return copy ?? members;
+}
+
+/** Copies `members` only if something is removed. */
+function withoutMembers(members: ReadonlySet<string>, removed: ReadonlySet<string>): ReadonlySet<string> {
+  let copy: Set<string> | undefined;
+  for (const member of removed) {
+    if (!members.has(member)) continue;
+    copy ??= new Set(members);
+    copy.delete(member);
+  }
+  return copy ?? members;
+}
+
+/** Copies the children without the `removed` elements. Returns undefined if there is nothing to remove. */
+function copyWithoutChildren(
+  children: FieldSet["children"],
+  removed: ReadonlySet<string>,
+): Map<string, FieldSet> | undefined {
+  let copy: Map<string, FieldSet> | undefined;
+  for (const element of removed) {
+    if (!children.has(element)) continue;
+    copy ??= new Map(children);
+    copy.delete(element);
+  }
+  return copy;
+}
+
+export function union(a: FieldSet, b: FieldSet): FieldSet {
+  if (a === b || hasNoElements(b)) return a;
+  if (hasNoElements(a)) return b;
+
   let children: Map<string, FieldSet> | undefined;
   for (const [element, child] of b.children) {
     const existing = a.children.get(element);
@@ -123,7 +161,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
     children ??= new Map(a.children);
     children.set(element, merged);
   }
-  return members || children ? { members: members ?? a.members, children: children ?? a.children } : a;
+  return withParts(a, withMembers(a.members, b.members), children ?? a.children);
 }
 
 /** Computes the union of many sets in one pass, because pairwise unions would copy the data repeatedly. */
@@ -147,9 +185,13 @@ export function unionOf(sets: readonly FieldSet[]): FieldSet {
 
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
-  if ((b.members.size === 0 && b.children.size === 0) || (a.members.size === 0 && a.children.size === 0)) return EMPTY;
+  if (hasNoElements(a) || hasNoElements(b)) return EMPTY;
+
   const members = new Set<string>();
-  for (const member of b.members) if (a.members.has(member)) members.add(member);
+  for (const member of b.members) {
+    if (a.members.has(member)) members.add(member);
+  }
+
   const children = new Map<string, FieldSet>();
   for (const [element, child] of b.children) {
     const existing = a.children.get(element);
@@ -171,19 +213,10 @@ export function recursiveDifference(a: FieldSet, b: FieldSet): FieldSet {
 }
 
 function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
-  if (b.members.size === 0 && b.children.size === 0) return a;
-  let members: Set<string> | undefined;
-  let children: Map<string, FieldSet> | undefined;
-  for (const member of b.members) {
-    if (a.members.has(member)) {
-      members ??= new Set(a.members);
-      members.delete(member);
-    }
-    if (recursive && a.children.has(member)) {
-      children ??= new Map(a.children);
-      children.delete(member);
-    }
-  }
+  if (hasNoElements(b)) return a;
+
+  // `children` stays undefined until it differs from `a.children`.
+  let children = recursive ? copyWithoutChildren(a.children, b.members) : undefined;
   for (const [element, child] of b.children) {
     const existing = (children ?? a.children).get(element);
     if (!existing) continue;
@@ -193,7 +226,7 @@ function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
     if (isEmpty(rest)) children.delete(element);
     else children.set(element, rest);
   }
-  return members || children ? { members: members ?? a.members, children: children ?? a.children } : a;
+  return withParts(a, withoutMembers(a.members, b.members), children ?? a.children);
 }
 
 /** Adds each member's ancestor struct fields to the set. Map keys and list items are not added. */
@@ -203,7 +236,7 @@ export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): F
   for (const [element, child] of set.children) {
     let childType: MergeType | undefined;
     if (element.startsWith("f:") && type?.map) {
-      const field = type.map.fields.get(element.slice(2));
+      const field = type.map.fields.get(element.slice("f:".length));
       if (field) members.add(element);
       childType = field?.type ?? type.map.of;
     } else if (element.startsWith("k:")) {
@@ -233,6 +266,7 @@ export function iterate(set: FieldSet, visit: (path: string[]) => void, prefix: 
 
 /** The sort order of path elements, by their prefix letter. */
 const RANK: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
+const UNKNOWN_PREFIX_RANK = 4;
 
 /**
  * Compares JSON values. Different types sort as numbers, strings, booleans, then everything else. Source:
@@ -268,7 +302,8 @@ export function keyFields(element: string): KeyFields {
   // Fast path for the common case: a single key whose string has no escapes, such as k:{"name":"web"}.
   const simple = /^k:\{"(\w+)":"([^"\\]*)"\}$/.exec(element);
   if (simple) return [[simple[1], simple[2]]];
-  const fields = parseJson(element.slice(2));
+
+  const fields = parseJson(element.slice("k:".length));
   if (typeof fields !== "object" || fields === null || Array.isArray(fields))
     throw new Error(`expect { or n in ${element}`);
   const result = Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1));
@@ -291,7 +326,7 @@ function rankElement(element: string): RankedElement {
   if (kind === "k") value = keyFields(element);
   else if (kind === "v") value = parseJson(rest);
   else if (kind === "i") value = Number(rest);
-  return { element, rank: RANK[kind] ?? 4, value };
+  return { element, rank: RANK[kind] ?? UNKNOWN_PREFIX_RANK, value };
 }
 
 function compareKeys(left: KeyFields, right: KeyFields): number {
@@ -310,31 +345,35 @@ function compareRanked(a: RankedElement, b: RankedElement): number {
   return a.rank === RANK.k ? compareKeys(a.value as KeyFields, b.value as KeyFields) : compareValues(a.value, b.value);
 }
 
+/** The character code of the "f" in `f:name`. */
+const FIELD_PREFIX_CODE = 0x66;
+const isFieldElement = (element: string): boolean => element.charCodeAt(0) === FIELD_PREFIX_CODE;
+
 /**
  * Orders path elements for encoded sets and errors: fields by name, then keyed items, then set values (numbers
  * numerically), then indexes.
  */
 export function compareElements(a: string, b: string): number {
   if (a === b) return 0;
-  // most elements are fields
-  if (a.charCodeAt(0) === FIELD_PREFIX_CODE && b.charCodeAt(0) === FIELD_PREFIX_CODE) return a < b ? -1 : 1;
+  // Most elements are fields, which need no parsing.
+  if (isFieldElement(a) && isFieldElement(b)) return a < b ? -1 : 1;
   return compareRanked(rankElement(a), rankElement(b));
 }
-/** The character code of the "f" in `f:name`. */
-const FIELD_PREFIX_CODE = 0x66;
+
+function isSortedBy<T>(items: readonly T[], compare: (a: T, b: T) => number): boolean {
+  for (let i = 1; i < items.length; i++) {
+    if (compare(items[i - 1], items[i]) > 0) return false;
+  }
+  return true;
+}
 
 /** Sorts path elements in place, with a fast path for the common case that they are already sorted. */
 export function sortElements(elements: string[]): string[] {
-  if (elements.every((element) => element.charCodeAt(0) === FIELD_PREFIX_CODE)) {
-    for (let i = 1; i < elements.length; i++) if (elements[i - 1] > elements[i]) return elements.sort();
-    return elements;
-  }
+  if (elements.every(isFieldElement)) return isSortedBy(elements, compareElements) ? elements : elements.sort();
+
   const ranked = elements.map(rankElement);
-  for (let i = 1; i < ranked.length; i++) {
-    if (compareRanked(ranked[i - 1], ranked[i]) <= 0) continue;
-    ranked.sort(compareRanked);
-    for (let index = 0; index < ranked.length; index++) elements[index] = ranked[index].element;
-    break;
-  }
+  if (isSortedBy(ranked, compareRanked)) return elements;
+  ranked.sort(compareRanked);
+  for (let index = 0; index < ranked.length; index++) elements[index] = ranked[index].element;
   return elements;
 }

@@ -33,9 +33,13 @@ function shapeKey(value: unknown): string | undefined {
   // Each item takes at least two characters including its comma, so a longer list cannot fit in a cache key.
   if (Array.isArray(value) && value.length > MAX_KEY_LENGTH / 2) return undefined;
   if (Array.isArray(value) || value instanceof RawText || value instanceof NumberText) return jsonText(value).text;
+  return objectShapeKey(value as Record<string, unknown>);
+}
+
+function objectShapeKey(object: Readonly<Record<string, unknown>>): string | undefined {
   let text = "{";
-  for (const key in value) {
-    const item = (value as Record<string, unknown>)[key];
+  for (const key in object) {
+    const item = object[key];
     if (item === undefined) continue;
     const shape = shapeKey(item);
     if (shape === undefined || text.length > MAX_KEY_LENGTH) return undefined;

@@ -1,0 +1,91 @@
+import { createDeferred } from "../../cluster/deferred.js";
+import type { Cluster, ClusterOptions } from "../../cluster/index.js";
+import { whenOrphaned } from "../../testing/envtest/parent.js";
+import { untilBrokenPipe } from "../broken-pipe.js";
+import { exportOnExit } from "../data/export-on-exit.js";
+import type { Launcher } from "../lifecycle/detach.js";
+import type { ClusterStatus } from "../lifecycle/types.js";
+import { printStderr } from "../print.js";
+import { untilSignal } from "../signals.js";
+import type { UpFlags } from "./plan.js";
+
+interface StartedUpCluster {
+  readonly cluster: Cluster;
+  readonly status: ClusterStatus;
+}
+
+/**
+ * Listens, from its creation on, for everything that ends `mockube up`, and runs --export-on-exit before the cluster
+ * stops.
+ */
+export class UpShutdown {
+  private readonly signalled: Promise<unknown>;
+  /** With --end-with-parent, resolves when the parent process has ended. */
+  private readonly orphaned: Promise<false>;
+  private readonly brokenPipe: Promise<void>;
+  private resolveReady: (started: StartedUpCluster) => void = () => {};
+  private readonly ready = new Promise<StartedUpCluster>((resolve) => {
+    this.resolveReady = resolve;
+  });
+  /** Resolves after `mockube down`, or when the cluster loses its state folder. */
+  private readonly internalStop = createDeferred();
+  private stateLostError: Error | undefined;
+  private pendingExport: Promise<void> | undefined;
+
+  /** Serves `mockube status` and `mockube down`. Both wait for `markReady`. */
+  readonly lifecycle: ClusterOptions["lifecycle"] = {
+    status: () => this.ready.then(({ status }) => status),
+    stop: () => this.exportAndRequestStop(),
+  };
+
+  constructor(private readonly flags: UpFlags) {
+    this.signalled = untilSignal();
+    const parentPid = process.ppid;
+    this.orphaned = new Promise((resolve) => {
+      if (flags.endWithParent) whenOrphaned(() => resolve(false), parentPid);
+    });
+    this.brokenPipe = untilBrokenPipe();
+  }
+
+  markReady(cluster: Cluster, status: ClusterStatus): void {
+    this.resolveReady({ cluster, status });
+  }
+
+  markStateLost(error: Error): void {
+    this.stateLostError = error;
+    this.internalStop.fulfill();
+  }
+
+  /** Waits until the cluster should stop, and prints "Stopping" if that was requested. */
+  async untilTriggered(launcher: Launcher | undefined): Promise<void> {
+    const stopRequested = Promise.race([
+      this.signalled,
+      this.internalStop.promise,
+      ...(launcher ? [launcher.abandoned] : []),
+    ]);
+    // A broken pipe or a dead parent also stops the cluster, but without a message.
+    const wasRequested = await Promise.race([stopRequested.then(() => true), this.brokenPipe, this.orphaned]);
+    if (wasRequested) printStderr("", "Stopping");
+  }
+
+  /** Runs --export-on-exit, unless `mockube down` already has. Throws if the cluster has lost its state folder. */
+  async exportBeforeExit(cluster: Cluster): Promise<void> {
+    if (this.stateLostError) throw this.stateLostError;
+    await this.exportOnce(cluster);
+  }
+
+  private exportOnce(cluster: Cluster): Promise<void> {
+    this.pendingExport ??= exportOnExit(cluster, this.flags);
+    return this.pendingExport;
+  }
+
+  private async exportAndRequestStop(): Promise<void> {
+    const { cluster } = await this.ready;
+    // Export before responding, so that `mockube down` can report a failure while the objects still exist.
+    await this.exportOnce(cluster).catch((error: unknown) => {
+      this.pendingExport = undefined;
+      throw error;
+    });
+    setImmediate(this.internalStop.fulfill);
+  }
+}
