@@ -65,7 +65,7 @@ function byBytes(a: string, b: string): number {
   return a > b ? 1 : 0;
 }
 
-const isIndex = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
+const isIntegerLike = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
 
 /**
  * Serializes a value losslessly, with map keys in Go's order. Recursion is safe, because deeply nested values are
@@ -80,7 +80,7 @@ export function stringifyLossless(value: unknown): string {
   const allEntries = value instanceof ExactEntries ? value.list : Object.entries(value);
   const entries = allEntries.filter(([, item]) => item !== undefined);
   // JavaScript moves integer-like keys to the front. Such keys occur only in maps, so restore Go's sorted order.
-  if (!(value instanceof ExactEntries) && entries.some(([key]) => isIndex(key)))
+  if (!(value instanceof ExactEntries) && entries.some(([key]) => isIntegerLike(key)))
     entries.sort(([a], [b]) => byBytes(a, b));
   return `{${entries.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
 }

@@ -157,7 +157,7 @@ export const endpointSliceController: Controller = {
       reconcile: sync,
     });
 
-    const onSliceChange = (slice: EndpointSlice): void => {
+    const enqueueServiceOf = (slice: EndpointSlice): void => {
       if (isManaged(slice)) queue.add(serviceKeyOf(slice));
     };
     const cleanups = [
@@ -175,12 +175,12 @@ export const endpointSliceController: Controller = {
         update: (slice, old) => {
           const isOwnWrite = writer.untrack(slice);
           if (isOwnWrite || !isChanged(slice, old)) return;
-          onSliceChange(old);
-          onSliceChange(slice);
+          enqueueServiceOf(old);
+          enqueueServiceOf(slice);
         },
         delete: (slice) => {
           const isOwnWrite = writer.untrack(slice);
-          if (!isOwnWrite) onSliceChange(slice);
+          if (!isOwnWrite) enqueueServiceOf(slice);
         },
       }),
     ];

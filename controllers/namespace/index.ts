@@ -73,7 +73,7 @@ function start(
 ): RunningController {
   const client: Client = ctx.client.as(USER, "kube-controller-manager");
   const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
-  const terminating = new Set<string>();
+  const terminatingNames = new Set<string>();
   const watched = new Map<string, WatchedResource>();
   const deleter = createResourcesDeleter(ctx, client);
 
@@ -90,11 +90,11 @@ function start(
       // Sync on additions too, to catch objects created just before the namespace was deleted.
       const enqueueNamespaceOf = (object: ApiObject): void => {
         const namespace = object.metadata.namespace ?? "";
-        if (terminating.has(namespace)) queue.add(namespace);
+        if (terminatingNames.has(namespace)) queue.add(namespace);
       };
       // Existing objects matter only if a namespace is already terminating. If none is, pass an empty filter to
       // `handle`, so that it reports only later changes.
-      const existingObjectsFilter = terminating.size > 0 ? undefined : [];
+      const existingObjectsFilter = terminatingNames.size > 0 ? undefined : [];
       const stop = informer.handle({ add: enqueueNamespaceOf, delete: enqueueNamespaceOf }, existingObjectsFilter);
       watched.set(groupResourceKey(resource), { resource, stop });
     }
@@ -138,7 +138,7 @@ function start(
   const reconcile = async (name: string): Promise<ReconcileResult> => {
     const namespace = namespaces.get("", name);
     if (!namespace?.metadata.deletionTimestamp) return undefined;
-    terminating.add(name);
+    terminatingNames.add(name);
     try {
       if (namespace.status?.phase !== "Terminating") await setTerminatingPhase(client, name);
       if (namespace.spec?.finalizers?.length) return await emptyAndFinalize(namespace);
@@ -168,7 +168,7 @@ function start(
           enqueueIfTerminating(namespace);
       },
       delete: (namespace) => {
-        terminating.delete(namespace.metadata.name ?? "");
+        terminatingNames.delete(namespace.metadata.name ?? "");
         deleter.forget(namespace.metadata.name ?? "");
       },
     }),

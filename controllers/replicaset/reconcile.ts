@@ -94,7 +94,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const selector = labelSelectorAsSelector(selectorOf(set));
     const uid = set.metadata.uid ?? "";
     const ownedPods = ownedBy(pods, uid);
-    const active = await claimObjects({
+    const activePods = await claimObjects({
       owner: set,
       gvk,
       selector,
@@ -103,21 +103,21 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
       resource: podClient,
       fresh: () => setClient.get(namespace, name),
     });
-    const terminating = deps.flavour.countsTerminating
+    const terminatingCount = deps.flavour.countsTerminating
       ? ownedPods.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length
       : undefined;
 
-    const podChanges = plan(set, active, () => relatedPods(set), deps.clock.now());
+    const podChanges = plan(set, activePods, () => relatedPods(set), deps.clock.now());
     const failure = await applyPlan(set, podChanges);
 
     const now = deps.clock.now();
-    deps.notes.record(key, explainReplicaSet(gvk.kind, set, active, failure, now));
-    const status = calculateStatus(set, active, terminating, failure, now);
+    deps.notes.record(key, explainReplicaSet(gvk.kind, set, activePods, failure, now));
+    const status = calculateStatus(set, activePods, terminatingCount, failure, now);
     if (isStatusStale(set, status))
       await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status").catch(
         ignoreErrors(isNotFound),
       );
     if (failure !== undefined) throw failure;
-    return requeueForAvailability(set, status, active, now);
+    return requeueForAvailability(set, status, activePods, now);
   };
 }

@@ -66,12 +66,12 @@ export function validateParamKind(paramKind: ParamKind | null | undefined, path:
   return [...validateApiVersion(apiVersion, `${path}.apiVersion`), ...validateKindName(kind, `${path}.kind`)];
 }
 
-const RESERVED = new Set(
+const CEL_RESERVED_WORDS = new Set(
   "true false null in as break const continue else for function if import let loop package namespace return var void while".split(
     " ",
   ),
 );
-const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) && !RESERVED.has(name);
+const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) && !CEL_RESERVED_WORDS.has(name);
 
 /**
  * Compiles the expressions of one policy. A variable can refer only to earlier variables, and all other expressions can
