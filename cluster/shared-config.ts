@@ -26,7 +26,7 @@ import { type Credentials, credentialsFromCertificate, loadCredentials } from ".
 import { resolveRelease } from "./state/version-file.js";
 
 /** The settings derived from `ClusterOptions`. */
-interface ClusterSettings {
+export interface ClusterSettings {
   readonly options: ClusterOptions;
   readonly log: Logger;
   readonly release: Release;

@@ -5,10 +5,15 @@ import { manualClock } from "../client/clock/clock.js";
 import { steadyClock } from "../client/clock/steady-clock.js";
 import type { Clock } from "../client/component/types.js";
 import { createClient } from "../client/index.js";
-import { type ContextChange, forgetKubeconfig, writeKubeconfig } from "../client/kubeconfig/index.js";
+import {
+  type AdminConnection,
+  type ContextChange,
+  forgetKubeconfig,
+  writeKubeconfig,
+} from "../client/kubeconfig/index.js";
 import { UserError } from "../client/user-error.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../dns/corefile/default.js";
-import { type Store, startCompaction } from "../storage/index.js";
+import { type OpenedStore, type Store, startCompaction } from "../storage/index.js";
 import { openAudit } from "./audit/log.js";
 import { adminConnection, type Cluster, createClusterHandle } from "./cluster.js";
 import { bootstrap } from "./components/bootstrap.js";
@@ -18,7 +23,7 @@ import { listenControlGrpc } from "./control/grpc-listener.js";
 import { createControlRoutes } from "./control/index.js";
 import { createControlPlane } from "./control-plane.js";
 import { forkCluster } from "./copies/fork/index.js";
-import { importStartObjects, readStartObjects } from "./copies/import-export/start.js";
+import { importStartObjects, readStartObjects, type StartObjects } from "./copies/import-export/start.js";
 import { removeStaging, rollBackFiles } from "./copies/snapshots/staging.js";
 import { createDeferred } from "./deferred.js";
 import { listen } from "./http-server.js";
@@ -26,7 +31,7 @@ import { kubeconfigDestinations } from "./identity/kubeconfig-file.js";
 import { publishNodePorts } from "./network/node-ports.js";
 import type { ClusterOptions } from "./options/index.js";
 import { validateClusterOptions } from "./options/validate.js";
-import { resolveSettings, withCredentials } from "./shared-config.js";
+import { type ClusterSettings, resolveSettings, withCredentials } from "./shared-config.js";
 import { createShutdownStack, type ShutdownStack } from "./shutdown-stack.js";
 import { prepareStateCleanup } from "./state/cleanup.js";
 import { type ClockFile, clockFile } from "./state/clock-file.js";
@@ -37,7 +42,7 @@ import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
 import { applyNewDefaults, beginUpgrade, type Upgrade } from "./state/upgrade.js";
 import { resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
-import type { ControlPlane } from "./types.js";
+import type { ControlPlane, DeferredStart } from "./types.js";
 
 /**
  * Starts a cluster in this process, and resolves when its API server, controllers, nodes and DNS are ready. Without
@@ -64,22 +69,78 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
   }
 }
 
-/**
- * Opens the store, starts the API server and the components, imports objects and writes the kubeconfigs. A failure
- * stops everything, removes a new cluster's files and rolls back an upgrade.
- */
 async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<Cluster> {
-  const progress = options.onProgress ?? (() => {});
   const settings = resolveSettings(options);
-  const { log, environment, ranges, release } = settings;
   const startObjects = await readStartObjects(options.from);
-  const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
-  if (options.from !== undefined && startObjects.manifests.length === 0)
-    onNotice(`${options.from} contains no objects, so nothing was imported`);
-  let upgrade: Upgrade | undefined;
-  let cleanUp: (() => void) | undefined;
-  try {
-    progress("Opening the store");
+  return new ClusterStartup(options, settings, startObjects, shutdown).run();
+}
+
+/** The store, folders and clock of a cluster that is starting. */
+interface OpenedClusterState {
+  /** The state folder. Undefined for a cluster in memory. */
+  readonly folder: string | undefined;
+  /** The state folder, or else a temporary folder. */
+  readonly dataFolder: string;
+  readonly store: OpenedStore;
+  readonly clock: Clock;
+  readonly savedClock: ClockFile | undefined;
+  readonly isFirstStart: boolean;
+}
+
+/** An API server that is listening, but does not report itself as ready yet. */
+interface StartingApiServer {
+  readonly plane: ControlPlane;
+  readonly port: number;
+  /** Set if the controllers start only after the cluster is ready. */
+  readonly deferredStart: DeferredStart | undefined;
+  readonly credentialsSaved: Promise<void>;
+}
+
+/** One attempt to start a cluster. */
+class ClusterStartup {
+  private readonly onProgress: (step: string) => void;
+  private readonly onNotice: (notice: string) => void;
+  private readonly hasObjectsToImport: boolean;
+  private readonly folderLost = createDeferred();
+  private readonly ready = createDeferred();
+  private isReady = false;
+  /** The upgrade to commit after a successful start, or to roll back after a failed one. */
+  private upgrade: Upgrade | undefined;
+  /** Removes a new cluster's files after a failed start. */
+  private removeNewFiles: (() => void) | undefined;
+
+  constructor(
+    private readonly options: ClusterOptions,
+    private readonly settings: ClusterSettings,
+    private readonly startObjects: StartObjects,
+    private readonly shutdown: ShutdownStack,
+  ) {
+    const { onProgress, onNotice } = options;
+    this.onProgress = (step) => onProgress?.(step);
+    this.onNotice = (notice) => (onNotice ? onNotice(notice) : settings.log.warn({}, notice));
+    this.hasObjectsToImport = startObjects.manifests.length > 0;
+  }
+
+  /** Starts the cluster. A failure stops everything, removes a new cluster's files and rolls back an upgrade. */
+  async run(): Promise<Cluster> {
+    const { from } = this.options;
+    if (from !== undefined && !this.hasObjectsToImport)
+      this.onNotice(`${from} contains no objects, so nothing was imported`);
+    try {
+      const state = await this.openState();
+      const server = await this.startApiServer(state);
+      await this.startComponents(server);
+      await this.importObjects(server);
+      return await this.finish(state, server);
+    } catch (error) {
+      await this.rollBack();
+      throw error;
+    }
+  }
+
+  private async openState(): Promise<OpenedClusterState> {
+    const { options, shutdown } = this;
+    this.onProgress("Opening the store");
     const folder = options.state === undefined ? undefined : path.resolve(options.state);
     const dataFolder = folder ?? temporaryFolder();
     const removeNewFiles = folder === undefined ? undefined : prepareStateCleanup(folder);
@@ -87,49 +148,69 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
     else shutdown.add(() => removeFolder(dataFolder));
     const savedClock = folder === undefined ? undefined : clockFile(folder);
     const clock = await createClock(options.clock ?? "real", savedClock);
-    const folderLost = createDeferred();
-    const onLost = (): void => {
-      // skip cleanup and rollback, because another cluster may own the folder now
-      cleanUp = upgrade = undefined;
-      folderLost.fulfill();
-    };
-    const store = openClusterStore(folder, { fsync: options.fsync, onNotice, onLost }, shutdown);
-    // The empty prefix counts all keys. Only a new cluster, whose store is empty, is removed after a failed start.
-    if (store.count("") === 0) cleanUp = removeNewFiles;
-    if (folder) await cleanUpInterruptedRestore(folder, store, onNotice);
-    if (folder && store.count("") === 0) writeVersionFile(folder, release);
-    else if (folder && resolveRelease(folder) !== release) {
-      // The stored Kubernetes version or feature gates differ from the requested ones.
-      const previous = resolveRelease(folder);
-      upgrade = beginUpgrade(folder, store, previous);
-      writeVersionFile(folder, release);
-      await applyNewDefaults(store, previous, release);
+
+    const store = openClusterStore(
+      folder,
+      { fsync: options.fsync, onNotice: this.onNotice, onLost: () => this.onFolderLost() },
+      shutdown,
+    );
+    // Only a new cluster is removed after a failed start.
+    if (isStoreEmpty(store)) this.removeNewFiles = removeNewFiles;
+    if (folder) {
+      await cleanUpInterruptedRestore(folder, store, this.onNotice);
+      await this.applyRelease(folder, store);
     }
     if (options.fromSnapshot !== undefined) {
       const { restoreSnapshot } = await import("./control/etcd/restore.js");
       await restoreSnapshot(store, options.fromSnapshot);
     }
+
     const compaction = startCompaction(store, {
       clock,
-      onError: (error) => log.error({ error: String(error) }, "compaction failed"),
+      onError: (error) => this.settings.log.error({ error: String(error) }, "compaction failed"),
     });
     shutdown.add(() => compaction.stop());
     const isFirstStart = store.count("/registry/namespaces/default") === 0;
+    return { folder, dataFolder, store, clock, savedClock, isFirstStart };
+  }
 
-    progress("Starting the API server");
+  private onFolderLost(): void {
+    // Skip cleanup and rollback, because another cluster may own the folder now.
+    this.removeNewFiles = undefined;
+    this.upgrade = undefined;
+    this.folderLost.fulfill();
+  }
+
+  /** Saves the requested Kubernetes version and feature gates. If the cluster had others, begins an upgrade. */
+  private async applyRelease(folder: string, store: OpenedStore): Promise<void> {
+    const { release } = this.settings;
+    if (isStoreEmpty(store)) {
+      writeVersionFile(folder, release);
+      return;
+    }
+    const previous = resolveRelease(folder);
+    if (previous === release) return;
+    this.upgrade = beginUpgrade(folder, store, previous);
+    writeVersionFile(folder, release);
+    await applyNewDefaults(store, previous, release);
+  }
+
+  private async startApiServer(state: OpenedClusterState): Promise<StartingApiServer> {
+    const { options, settings, shutdown } = this;
+    const { folder, dataFolder, store, clock, savedClock, isFirstStart } = state;
+    this.onProgress("Starting the API server");
     const { config, saved: credentialsSaved } = await withCredentials(settings, folder);
     shutdown.add(() => credentialsSaved.catch(() => {}));
+
     // On a restart, add the store's revision to the seed. An unchanged seed would repeat the UIDs and names of objects
     // that still exist.
     const seed = (options.seed ?? randomInt(2 ** 32)) + (isFirstStart ? 0 : store.revision);
-    const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
-    const { promise: whenReady, fulfill: markReady } = createDeferred();
+    const audit = options.audit && (await openAudit(options.audit, () => clock.now(), settings.log));
+    const whenReady = this.ready.promise;
     // A large cluster serves requests before its controllers start. The exception is a start that imports objects,
     // because the controllers must then establish CRDs and create the ServiceAccounts of new namespaces.
     const deferredStart =
-      isLargeCluster(store) && startObjects.manifests.length === 0
-        ? createDeferredStart(store, whenReady, shutdown)
-        : undefined;
+      isLargeCluster(store) && !this.hasObjectsToImport ? createDeferredStart(store, whenReady, shutdown) : undefined;
     const plane = createControlPlane(
       config,
       {
@@ -147,85 +228,107 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
       },
       shutdown,
     );
-    let isReady = false;
-    const port = await listen(plane, options.port ?? 0, () => isReady, shutdown);
-    if (options.control) await listenControlGrpc(plane, options.control.port, () => isReady, shutdown);
+
+    const port = await this.openListeners(plane);
+    await Promise.all([plane.server.start(), this.createSystemObjects(plane, port, state)]);
+    return { plane, port, deferredStart, credentialsSaved };
+  }
+
+  /** Opens the ports of the API server, the gRPC control API and etcd. Returns the API server's port. */
+  private async openListeners(plane: ControlPlane): Promise<number> {
+    const { options, shutdown } = this;
+    const isReady = (): boolean => this.isReady;
+    const port = await listen(plane, options.port ?? 0, isReady, shutdown);
+    if (options.control) await listenControlGrpc(plane, options.control.port, isReady, shutdown);
     if (options.etcd) {
       const { openEtcd } = await import("./control/etcd/listener.js");
       plane.etcd = await openEtcd(plane, options.etcd.port, shutdown);
-      // etcd clients read the store directly, so node Leases must be renewed eagerly
+      // etcd clients read the store directly, so node Leases must be renewed eagerly.
       shutdown.add(plane.context.heartbeats.watch());
     }
-    await Promise.all([
-      plane.server.start(),
-      bootstrap(createClient(plane.server.services, "system:apiserver", "kube-apiserver", { starting: true }), {
-        environment,
-        isOverridden: startObjects.isOverridden,
-        nodes: options.nodePools ?? options.nodes ?? 3,
-        metrics: config.runs("kubelet") && !config.isKubeadm,
-        kubeadm: config.isKubeadm ? release : undefined,
-        apiPort: port,
-        clusterIPs: ranges.clusterIPs,
-        clientCa: config.clientCas().pem,
-        ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
-        isFirstStart,
-        corefile: defaultCorefile(DEFAULT_COREFILE),
-        now: clock.now(),
-      }),
-    ]);
+    return port;
+  }
+
+  private createSystemObjects(
+    { config, server }: ControlPlane,
+    port: number,
+    { clock, isFirstStart }: OpenedClusterState,
+  ): Promise<void> {
+    const { options, startObjects } = this;
+    const { environment, ranges, release } = this.settings;
+    const client = createClient(server.services, "system:apiserver", "kube-apiserver", { starting: true });
+    return bootstrap(client, {
+      environment,
+      isOverridden: startObjects.isOverridden,
+      nodes: options.nodePools ?? options.nodes ?? 3,
+      metrics: config.runs("kubelet") && !config.isKubeadm,
+      kubeadm: config.isKubeadm ? release : undefined,
+      apiPort: port,
+      clusterIPs: ranges.clusterIPs,
+      clientCa: config.clientCas().pem,
+      ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
+      isFirstStart,
+      corefile: defaultCorefile(DEFAULT_COREFILE),
+      now: clock.now(),
+    });
+  }
+
+  /** Starts the controllers, kubelets and DNS, and publishes node ports and Ingresses if requested. */
+  private async startComponents({ plane, deferredStart }: StartingApiServer): Promise<void> {
+    const { options, shutdown, onProgress: progress } = this;
     await startComponentsAndDns(plane, options.dnsPort ?? 0, shutdown, { progress, start: deferredStart?.start });
     if (options.publishNodePorts) await openNodePorts(plane, options.publishNodePorts, shutdown);
     if (options.publishIngress) {
       const { openIngress } = await import("./network/ingress/index.js");
       plane.ingress = await openIngress(plane, options.publishIngress, shutdown);
     }
-    const connection = adminConnection(config, port);
-    // skip verification of a user-provided certificate, which may not match the address. This is safe because the
-    // server runs in this process
-    await importStartObjects(startObjects, {
+  }
+
+  private importObjects({ plane, port }: StartingApiServer): Promise<void> {
+    const connection = adminConnection(plane.config, port);
+    // Skip verification of a user-provided certificate, which may not match the address. This is safe because the
+    // server runs in this process.
+    return importStartObjects(this.startObjects, {
       ...connection,
       url: connection.server,
-      insecure: options.certificate !== undefined,
+      insecure: this.options.certificate !== undefined,
       proxy: false,
     });
+  }
+
+  /** Waits for the controllers, marks the cluster as ready, writes its kubeconfigs and commits an upgrade. */
+  private async finish(state: OpenedClusterState, server: StartingApiServer): Promise<Cluster> {
+    const { folder, store, isFirstStart } = state;
+    const { plane, port, deferredStart, credentialsSaved } = server;
     const { revision } = store;
     const waitForControllers = async (): Promise<void> => {
       if (deferredStart) return;
       const idle = plane.context.activity.idle();
-      await (isFirstStart || startObjects.manifests.length > 0 ? idle : idleOrBusy(store, revision, idle));
+      await (isFirstStart || this.hasObjectsToImport ? idle : idleOrBusy(store, revision, idle));
     };
-    // wait for the controllers, so that a ready cluster has its default service account and schedulable nodes
+
+    // Wait for the controllers, so that a ready cluster has its default ServiceAccount and schedulable nodes.
     await waitForControllers();
     await credentialsSaved;
     // Discard the watch history of the startup writes, because an API server that has just started has no history.
     if (isFirstStart) await store.compact(store.revision);
     assertFolderOwned(store);
-    isReady = true;
-    markReady();
-    const kubeconfigFiles = kubeconfigDestinations({ kubeconfig: options.kubeconfig, state: folder });
-    const contexts: ContextChange[] = [];
-    if (folder) {
-      writeProcessFile(folder, connection.server);
-      if (!isFirstStart) await refreshKubeconfigs(folder, connection, kubeconfigFiles, onNotice);
-      await rememberKubeconfigs(folder, kubeconfigFiles).catch((error) =>
-        onNotice(`deleting this cluster will not remove it from ${kubeconfigFiles[0]}: ${error.message}`),
-      );
-    }
-    shutdown.add(() => forgetKubeconfig(connection.server));
-    for (const file of kubeconfigFiles) contexts.push(await writeKubeconfig(file, connection, folder));
-    // wait again, so that a fork created right after startup includes the pending Events
+    this.isReady = true;
+    this.ready.fulfill();
+
+    const kubeconfigFiles = kubeconfigDestinations({ kubeconfig: this.options.kubeconfig, state: folder });
+    const contexts = await this.writeConnectionFiles(kubeconfigFiles, adminConnection(plane.config, port), state);
+    // Wait again, so that a fork created right after startup includes the pending Events.
     await waitForControllers();
-    await upgrade?.commit();
-    if (upgrade && upgrade.previous.version !== release.version)
-      onNotice(
-        `the cluster was upgraded permanently from Kubernetes ${upgrade.previous.version} to ${release.version}`,
-      );
+    await this.commitUpgrade();
+
     const stop = async (): Promise<void> => {
       await plane.childForks.stopAll();
-      await shutdown.unwind();
+      await this.shutdown.unwind();
     };
-    folderLost.promise
-      .then(() => stopAfterLoss(plane, stop, onNotice))
+    const { log } = this.settings;
+    this.folderLost.promise
+      .then(() => stopAfterLoss(plane, stop, this.onNotice))
       .catch((error) => log.error({ error: String(error) }, "failed to stop a cluster that lost its state folder"));
     return createClusterHandle(plane, {
       port,
@@ -235,15 +338,51 @@ async function start(options: ClusterOptions, shutdown: ShutdownStack): Promise<
       stop,
       forkCluster,
     });
-  } catch (error) {
-    await shutdown.unwind();
-    cleanUp?.();
-    await upgrade
+  }
+
+  /** Writes the files through which clients find the cluster: the process file and the kubeconfigs. */
+  private async writeConnectionFiles(
+    kubeconfigFiles: readonly string[],
+    connection: AdminConnection,
+    { folder, isFirstStart }: OpenedClusterState,
+  ): Promise<ContextChange[]> {
+    const { onNotice, shutdown } = this;
+    if (folder) {
+      writeProcessFile(folder, connection.server);
+      if (!isFirstStart) await refreshKubeconfigs(folder, connection, kubeconfigFiles, onNotice);
+      await rememberKubeconfigs(folder, kubeconfigFiles).catch((error) =>
+        onNotice(`deleting this cluster will not remove it from ${kubeconfigFiles[0]}: ${error.message}`),
+      );
+    }
+
+    shutdown.add(() => forgetKubeconfig(connection.server));
+    const contexts: ContextChange[] = [];
+    for (const file of kubeconfigFiles) contexts.push(await writeKubeconfig(file, connection, folder));
+    return contexts;
+  }
+
+  private async commitUpgrade(): Promise<void> {
+    await this.upgrade?.commit();
+    const { upgrade, onNotice } = this;
+    const { release } = this.settings;
+    if (upgrade && upgrade.previous.version !== release.version)
+      onNotice(
+        `the cluster was upgraded permanently from Kubernetes ${upgrade.previous.version} to ${release.version}`,
+      );
+  }
+
+  private async rollBack(): Promise<void> {
+    const { version } = this.settings.release;
+    await this.shutdown.unwind();
+    this.removeNewFiles?.();
+    await this.upgrade
       ?.rollBack()
-      .catch((failure) => onNotice(`the upgrade to Kubernetes ${release.version} was not undone: ${failure.message}`));
-    throw error;
+      .catch((failure) => this.onNotice(`the upgrade to Kubernetes ${version} was not undone: ${failure.message}`));
   }
 }
+
+/** Whether the store has no keys. The empty prefix matches all keys. */
+const isStoreEmpty = (store: Store): boolean => store.count("") === 0;
 
 /** Cleans up after a snapshot restore that was interrupted because the previous process was killed. */
 async function cleanUpInterruptedRestore(
@@ -269,12 +408,13 @@ async function stopAfterLoss(
   await stop().finally(() => queueMicrotask(() => onStateLost(error)));
 }
 
+/** Publishes node ports on the host. If `onWarning` is true instead of a callback, warnings go to the log. */
 async function openNodePorts(
   { informers, pods, config }: ControlPlane,
   onWarning: true | ((warning: string) => void),
   shutdown: ShutdownStack,
 ): Promise<void> {
-  // without kubelets, no pod would answer
+  // Without kubelets, no pod would answer.
   if (!pods) return;
   const warn = onWarning === true ? (line: string) => config.log.warn({}, line) : onWarning;
   const published = publishNodePorts({ informers, connect: pods.serving.connect, bind: pods.bind, warn });

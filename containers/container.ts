@@ -42,12 +42,15 @@ export interface FolderSource {
   readonly folder: string;
   /** Whether the source is a single file instead of a folder. The file is created empty on first use. */
   readonly isFile?: boolean;
+  /** The device name that the mount table shows, such as `/dev/sda1`. */
   readonly device?: string;
+  /** The file system type that the mount table shows. */
   readonly type?: string;
   /** The capacity in bytes. */
   size?(): number | undefined;
   /** The folder's initial mode. Defaults to 0777, as for an emptyDir. */
   readonly mode?: number;
+  /** The ID of the group that owns the folder. */
   readonly group?: number;
   /**
    * Set if the folder is part of a larger disk. Returns the files that the disk starts with. A folder on such a disk
@@ -63,6 +66,7 @@ export interface FolderSource {
 export interface FilesSource {
   readonly kind: "files";
   files(): readonly VolumeFile[];
+  /** The ID of the group that owns the files. */
   readonly group?: number;
   /** Whether the files are held in memory instead of on the node's disk. */
   readonly isInMemory?: boolean;
@@ -138,6 +142,7 @@ export interface ContainerConfig {
   /** The user to run as. Defaults to the image's user. */
   readonly uid?: number;
   readonly gid?: number;
+  /** Supplementary groups. */
   readonly groups?: readonly number[];
   readonly hostname: string;
   /** The pod's address, or its node's. */
@@ -159,8 +164,8 @@ export interface ContainerConfig {
    */
   hasUnknownSecret?(mountPath: string): boolean;
   /**
-   * If set, an idle process runs instead of the container's command. With `resumed`, that process has already written
-   * its log in an earlier run.
+   * If set, an idle process runs instead of the container's command. "resumed" means that the idle process has already
+   * written its log in an earlier run.
    */
   readonly placeholder?: "new" | "resumed" | undefined;
   /**
@@ -215,6 +220,7 @@ export interface WindowSize {
   readonly rows: number;
 }
 
+/** A client's session with a process, from `exec` or `attach`. */
 export interface Execution {
   /** The exit code. */
   readonly exited: Promise<number>;
@@ -290,6 +296,7 @@ export interface CommandContext {
 }
 
 export interface Containers {
+  /** Decides when the program of a container with this image and command must start. */
   classifyCommand(
     image: string,
     command: readonly string[] | undefined,

@@ -1,6 +1,7 @@
-import { decideBatch } from "./batch.js";
+import { decideBatch, type PendingWrite } from "./batch.js";
 import { isShrinkableEntry, StoredEntry } from "./entry.js";
 import { StorageError } from "./errors.js";
+import type { ChangeEvent } from "./event.js";
 import { KeyIndex } from "./key-index.js";
 import { EntryShrinker } from "./large/entry-shrinker.js";
 import { Packer } from "./large/pack.js";
@@ -15,6 +16,7 @@ import {
   type ListResult,
   type OpenedStore,
   type Store,
+  type StoreEvent,
   type StoreListOptions,
   type Watcher,
   type WatchOptions,
@@ -26,6 +28,7 @@ import { WriteQueue } from "./write-queue.js";
 export interface LogStoreOptions {
   /** The name of the store in messages. */
   readonly name: string;
+  /** Limits the buffer of recent events, from which watches are served without reading the log. */
   readonly ring: RingLimits;
   /** Called if a watcher's callback throws, which is a bug. */
   onWatcherError(error: unknown): void;
@@ -196,61 +199,82 @@ export class LogStore implements OpenedStore {
   /** Synchronously evaluates the queued writes, commits them, notifies watchers and settles the callers' promises. */
   #commit(): void {
     const writes = this.#queue.take();
-    const { name } = this.#options;
-    const reserve = this.#log.reserve;
     // The disk counts as full until there is room to restore the reserved space.
-    if (this.#isDiskFull && !this.#isRetry) this.#isDiskFull = !reserve?.refill();
+    if (this.#isDiskFull && !this.#isRetry) this.#isDiskFull = !this.#log.reserve?.refill();
     this.#isRetry = false;
-    const { events, outcomes } = decideBatch(
-      this.#isDiskFull ? writes.map(rejectCreates(name)) : writes,
-      this.#keys,
-      this.#revision,
-    );
+
+    const batch = this.#isDiskFull ? writes.map(rejectCreates(this.#options.name)) : writes;
+    const { events, outcomes } = decideBatch(batch, this.#keys, this.#revision);
     if (events.length > 0) {
       try {
         this.#log.append(events);
       } catch (error) {
-        const isFull = reserve?.isFull(error) ?? false;
-        if (isFull && !this.#isDiskFull) {
-          this.#isDiskFull = true;
-          // Release the reserve and retry. That makes room for updates and deletions.
-          if (reserve?.release()) {
-            this.#queue.requeue(writes);
-            this.#isRetry = true;
-            return;
-          }
-        }
-        // Writes in a batch may depend on each other, so they all fail together.
-        const failure = isFull
-          ? noSpaceError(name, error)
-          : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);
-        for (const write of writes) write.reject(this.findLoss() ?? failure);
+        this.#retryOrReject(writes, error);
         return;
       }
-      // Drop the previous commit's parsed forms, which watchers and callers have finished with.
-      for (const entry of this.#parsedToDrop) if (entry.revision > this.#forkRevision) dropParsedForm(entry);
-      for (const event of events) {
-        if (event.type === "put") this.#keys.put(event.entry);
-        else this.#keys.delete(event.key);
-        this.#ring.push(event);
-      }
-      this.#revision = events[events.length - 1].revision;
+      this.#dropParsedForms();
+      this.#applyEvents(events);
       const unwatched = this.#watchers.publish(events);
-      // Shrinkable entries keep their parsed form: the shrinker drops their bytes instead.
-      this.#parsedToDrop = unwatched.map((event) => event.entry).filter((entry) => !isShrinkableEntry(entry));
-      for (const { type, entry, previous } of events) {
-        if (previous) this.#parsedToDrop.push(previous);
-        const seldomRead = entry instanceof StoredEntry && entry.seldomRead;
-        if (type === "delete" || seldomRead) this.#parsedToDrop.push(entry);
-        if (type === "put" && seldomRead) this.#packer.add(entry);
-      }
-      this.#shrinker.onCommit(events, () => this.#keys.unpackedEntries());
+      this.#reclaimMemory(events, unwatched);
     }
+
     for (let i = 0; i < writes.length; i++) {
       const result = outcomes[i];
       if ("outcome" in result) writes[i].resolve(result.outcome);
       else writes[i].reject(result.error);
     }
+  }
+
+  /** Handles a batch that could not be appended to the log. */
+  #retryOrReject(writes: readonly PendingWrite[], error: unknown): void {
+    const { name } = this.#options;
+    const reserve = this.#log.reserve;
+    const isFull = reserve?.isFull(error) ?? false;
+    if (isFull && !this.#isDiskFull) {
+      this.#isDiskFull = true;
+      // Release the reserve and retry. That makes room for updates and deletions.
+      if (reserve?.release()) {
+        this.#queue.requeue(writes);
+        this.#isRetry = true;
+        return;
+      }
+    }
+
+    // Writes in a batch may depend on each other, so they all fail together.
+    const failure = isFull
+      ? noSpaceError(name, error)
+      : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);
+    for (const write of writes) write.reject(this.findLoss() ?? failure);
+  }
+
+  /** Drops the previous commit's parsed forms, which watchers and callers have finished with. */
+  #dropParsedForms(): void {
+    for (const entry of this.#parsedToDrop) {
+      if (entry.revision > this.#forkRevision) dropParsedForm(entry);
+    }
+  }
+
+  /** Updates the live state with committed events. */
+  #applyEvents(events: readonly ChangeEvent[]): void {
+    for (const event of events) {
+      if (event.type === "put") this.#keys.put(event.entry);
+      else this.#keys.delete(event.key);
+      this.#ring.push(event);
+    }
+    this.#revision = events[events.length - 1].revision;
+  }
+
+  /** Chooses the parsed forms to drop at the next commit, and hands the new entries to the packer and the shrinker. */
+  #reclaimMemory(events: readonly ChangeEvent[], unwatched: readonly StoreEvent[]): void {
+    // Shrinkable entries keep their parsed form: the shrinker drops their bytes instead.
+    this.#parsedToDrop = unwatched.map((event) => event.entry).filter((entry) => !isShrinkableEntry(entry));
+    for (const { type, entry, previous } of events) {
+      if (previous) this.#parsedToDrop.push(previous);
+      const seldomRead = entry instanceof StoredEntry && entry.seldomRead;
+      if (type === "delete" || seldomRead) this.#parsedToDrop.push(entry);
+      if (type === "put" && seldomRead) this.#packer.add(entry);
+    }
+    this.#shrinker.onCommit(events, () => this.#keys.unpackedEntries());
   }
 
   /**

@@ -13,17 +13,22 @@ interface PrefixWatchers {
   batch: StoreEvent[];
 }
 
+/** A summary of the watched prefixes that have the same length. */
+interface PrefixLengthBucket {
+  readonly length: number;
+  prefixCount: number;
+  /** The last characters of the prefixes. */
+  readonly lastCharCodes: number[];
+}
+
 /**
  * Dispatches events to watchers. Each event costs one map lookup per distinct prefix length, regardless of the number
  * of watchers. Watchers of the same prefix share one event array.
  */
 export class Watchers {
   readonly #groups = new Map<string, PrefixWatchers>();
-  /**
-   * One item for each length that a watched prefix has, shortest first. It counts the prefixes of that length, and
-   * lists their last characters.
-   */
-  readonly #lengths: { readonly length: number; groups: number; readonly lastCharCodes: number[] }[] = [];
+  /** One bucket for each length that a watched prefix has, shortest first. */
+  readonly #lengths: PrefixLengthBucket[] = [];
   readonly #onError: (error: unknown) => void;
 
   /** `onError` is called if a watcher throws; the watcher is stopped. */
@@ -48,37 +53,10 @@ export class Watchers {
     const groupsWithEvents: PrefixWatchers[] = [];
     const unwatched: StoreEvent[] = [];
     for (const event of events) {
-      const key = event.key;
-      let isWatched = false;
-      for (const { length, lastCharCodes } of this.#lengths) {
-        if (length > key.length) break;
-        // Compare the last character first, to avoid allocating a substring. Most prefixes end with a slash, so this
-        // rules out most lengths.
-        if (length > 0 && !lastCharCodes.includes(key.charCodeAt(length - 1))) continue;
-        const group = this.#groups.get(key.slice(0, length));
-        if (group === undefined) continue;
-        isWatched = true;
-        if (group.batch.length === 0) groupsWithEvents.push(group);
-        group.batch.push(event);
-      }
+      const isWatched = this.#addToBatches(event, groupsWithEvents);
       if (!isWatched) unwatched.push(event);
     }
-    for (const group of groupsWithEvents) {
-      const batch = group.batch;
-      group.batch = [];
-      const firstRevision = batch[0].revision;
-      const lastRevision = batch[batch.length - 1].revision;
-      // Callbacks may add or remove subscriptions. Removed ones are skipped, and so are new ones, which start after
-      // this commit.
-      for (const subscription of group.subscriptions) {
-        if (subscription.after >= lastRevision) continue;
-        this.#deliver(
-          group.prefix,
-          subscription,
-          subscription.after < firstRevision ? batch : batch.filter((event) => event.revision > subscription.after),
-        );
-      }
-    }
+    for (const group of groupsWithEvents) this.#flushBatch(group);
     return unwatched;
   }
 
@@ -86,6 +64,42 @@ export class Watchers {
     for (const group of this.#groups.values()) group.subscriptions.clear();
     this.#groups.clear();
     this.#lengths.length = 0;
+  }
+
+  /**
+   * Adds an event to the batch of each matching prefix, and returns whether there was any. A group is appended to
+   * `groupsWithEvents` when it gets its first event.
+   */
+  #addToBatches(event: StoreEvent, groupsWithEvents: PrefixWatchers[]): boolean {
+    const key = event.key;
+    let isWatched = false;
+    for (const { length, lastCharCodes } of this.#lengths) {
+      if (length > key.length) break;
+      // Compare the last character first, to avoid allocating a substring. Most prefixes end with a slash, so this
+      // rules out most lengths.
+      if (length > 0 && !lastCharCodes.includes(key.charCodeAt(length - 1))) continue;
+      const group = this.#groups.get(key.slice(0, length));
+      if (group === undefined) continue;
+      isWatched = true;
+      if (group.batch.length === 0) groupsWithEvents.push(group);
+      group.batch.push(event);
+    }
+    return isWatched;
+  }
+
+  #flushBatch(group: PrefixWatchers): void {
+    const batch = group.batch;
+    group.batch = [];
+    const firstRevision = batch[0].revision;
+    const lastRevision = batch[batch.length - 1].revision;
+    // Callbacks may add or remove subscriptions. Removed ones are skipped, and so are new ones, which start after
+    // this commit.
+    for (const subscription of group.subscriptions) {
+      if (subscription.after >= lastRevision) continue;
+      const newEvents =
+        subscription.after < firstRevision ? batch : batch.filter((event) => event.revision > subscription.after);
+      this.#deliver(group.prefix, subscription, newEvents);
+    }
   }
 
   #deliver(prefix: string, subscription: Subscription, batch: readonly StoreEvent[]): void {
@@ -100,7 +114,9 @@ export class Watchers {
 
   #remove(prefix: string, subscription: Subscription): void {
     const group = this.#groups.get(prefix);
-    if (group === undefined || !group.subscriptions.delete(subscription) || group.subscriptions.size > 0) return;
+    if (group === undefined) return;
+    const wasSubscribed = group.subscriptions.delete(subscription);
+    if (!wasSubscribed || group.subscriptions.size > 0) return;
     this.#groups.delete(prefix);
     this.#countLength(prefix, -1);
   }
@@ -113,11 +129,13 @@ export class Watchers {
     let index = 0;
     while (index < lengths.length && lengths[index].length < length) index++;
     const bucket = lengths[index];
-    if (bucket?.length !== length) lengths.splice(index, 0, { length, groups: delta, lastCharCodes: [lastCharCode] });
-    else if (bucket.groups + delta === 0) lengths.splice(index, 1);
-    else {
-      bucket.groups += delta;
-      if (!bucket.lastCharCodes.includes(lastCharCode)) bucket.lastCharCodes.push(lastCharCode);
+    if (bucket?.length !== length) {
+      lengths.splice(index, 0, { length, prefixCount: delta, lastCharCodes: [lastCharCode] });
+      return;
     }
+
+    bucket.prefixCount += delta;
+    if (bucket.prefixCount === 0) lengths.splice(index, 1);
+    else if (!bucket.lastCharCodes.includes(lastCharCode)) bucket.lastCharCodes.push(lastCharCode);
   }
 }

@@ -1,7 +1,7 @@
 /**
- * IP addresses and CIDRs. "Sloppy" parsing is that of Go 1.16's net.ParseIP (it accepts leading zeros in IPv4), which
- * k8s.io/utils/net keeps for old fields; strict parsing is netip's. Sources: apimachinery pkg/util/validation/ip.go,
- * k8s.io/utils/net.
+ * Parses and validates IP addresses and CIDRs. "Sloppy" parsing accepts leading zeros, like net.ParseIP in Go 1.16, and
+ * k8s.io/utils/net keeps it for old fields. Strict parsing follows Go's netip. Sources: apimachinery
+ * pkg/util/validation/ip.go, k8s.io/utils/net.
  */
 import { type FieldError, invalid, quote } from "./field.js";
 import { contains } from "./lists.js";
@@ -31,136 +31,162 @@ export interface ParsedCIDR {
 const DOT = 0x2e;
 const DIGIT_0 = 0x30;
 const DIGIT_9 = 0x39;
+const IPV6_BYTES = 16;
+const IPV6_GROUPS = 8;
 
-function parseIPv4(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
+/** The bytes of an address or of a part of it, and whether its text had leading zeros. */
+interface ParsedAddressBytes {
+  readonly bytes: number[];
+  readonly leadingZeros: boolean;
+}
+
+function parseIPv4(text: string): ParsedAddressBytes | undefined {
   const bytes: number[] = [];
   let leadingZeros = false;
   let value = 0;
   let digits = 0;
   // Scan characters directly for speed, because every Service endpoint is parsed repeatedly.
   for (let i = 0; i <= text.length; i++) {
+    // The end of the text completes the last byte, as a dot would.
     const code = i < text.length ? text.charCodeAt(i) : DOT;
     if (code === DOT) {
       if (digits === 0 || bytes.length === 4) return undefined;
       bytes.push(value);
       value = 0;
       digits = 0;
-    } else {
-      if (code < DIGIT_0 || code > DIGIT_9) return undefined;
-      if (digits === 1 && value === 0) leadingZeros = true;
-      value = value * 10 + (code - DIGIT_0);
-      if (value > 255) return undefined;
-      digits++;
+      continue;
     }
+
+    if (code < DIGIT_0 || code > DIGIT_9) return undefined;
+    if (digits === 1 && value === 0) leadingZeros = true;
+    value = value * 10 + (code - DIGIT_0);
+    if (value > 255) return undefined;
+    digits++;
   }
   return bytes.length === 4 ? { bytes, leadingZeros } : undefined;
 }
 
-function parseIPv6(text: string): { bytes: number[]; leadingZeros: boolean } | undefined {
+/** Parses one hexadecimal group of an IPv6 address into two bytes. */
+function parseHexGroup(group: string): ParsedAddressBytes | undefined {
+  if (!/^[0-9a-fA-F]+$/.test(group)) return undefined;
+  const word = Number.parseInt(group, 16);
+  if (word > 0xffff) return undefined;
+  return { bytes: [word >> 8, word & 0xff], leadingZeros: group.length > 4 };
+}
+
+/** Parses colon-separated groups. The last group of an address may be an IPv4 address. */
+function parseGroups(text: string, { endsAddress }: { endsAddress: boolean }): ParsedAddressBytes | undefined {
+  const groups = text === "" ? [] : text.split(":");
+  const bytes: number[] = [];
+  let leadingZeros = false;
+  for (const [i, group] of groups.entries()) {
+    const isIPv4 = endsAddress && i === groups.length - 1 && group.includes(".");
+    const parsed = isIPv4 ? parseIPv4(group) : parseHexGroup(group);
+    if (!parsed) return undefined;
+    bytes.push(...parsed.bytes);
+    leadingZeros ||= parsed.leadingZeros;
+  }
+  return { bytes, leadingZeros };
+}
+
+function parseIPv6(text: string): ParsedAddressBytes | undefined {
   const halves = text.split("::");
   if (halves.length > 2) return undefined;
-  let leadingZeros = false;
-  const parseGroups = (half: string, isLastHalf: boolean): number[] | undefined => {
-    if (half === "") return [];
-    const result: number[] = [];
-    const groups = half.split(":");
-    for (const [i, group] of groups.entries()) {
-      if (isLastHalf && i === groups.length - 1 && group.includes(".")) {
-        const v4 = parseIPv4(group);
-        if (!v4) return undefined;
-        leadingZeros ||= v4.leadingZeros;
-        const [a, b, c, d] = v4.bytes as [number, number, number, number];
-        result.push(a * 256 + b, c * 256 + d);
-        continue;
-      }
-      if (!/^[0-9a-fA-F]+$/.test(group)) return undefined;
-      const word = Number.parseInt(group, 16);
-      if (word > 0xffff) return undefined;
-      if (group.length > 4) leadingZeros = true;
-      result.push(word);
-    }
-    return result;
-  };
-  const head = parseGroups(halves[0], halves.length === 1);
-  const tail = halves.length === 2 ? parseGroups(halves[1], true) : [];
+  if (halves.length === 1) {
+    const address = parseGroups(text, { endsAddress: true });
+    return address?.bytes.length === IPV6_BYTES ? address : undefined;
+  }
+
+  const head = parseGroups(halves[0], { endsAddress: false });
+  const tail = parseGroups(halves[1], { endsAddress: true });
   if (!head || !tail) return undefined;
-  // An address has eight groups, and `::` must stand for at least one.
-  const omittedGroups = 8 - head.length - tail.length;
-  if (halves.length === 1 ? omittedGroups !== 0 : omittedGroups < 1) return undefined;
-  const groups = [...head, ...new Array<number>(halves.length === 2 ? omittedGroups : 0).fill(0), ...tail];
-  return { bytes: groups.flatMap((w) => [w >> 8, w & 255]), leadingZeros };
+  // `::` must stand for at least one group of zeros.
+  const omittedBytes = IPV6_BYTES - head.bytes.length - tail.bytes.length;
+  if (omittedBytes <= 0) return undefined;
+  const zeros = new Array<number>(omittedBytes).fill(0);
+  return { bytes: [...head.bytes, ...zeros, ...tail.bytes], leadingZeros: head.leadingZeros || tail.leadingZeros };
 }
 
 const IPV4_MAPPED_PREFIX = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];
+const IPV4_MAPPED_PREFIX_BITS = 96;
 
 /** Parses as Go 1.16 did; undefined for an invalid address. Zones ("%eth0") are rejected. */
 export function parseIPSloppy(text: string): ParsedIP | undefined {
   if (text.includes(":")) {
     const v6 = parseIPv6(text);
     if (!v6) return undefined;
-    const mapped = IPV4_MAPPED_PREFIX.every((b, i) => v6.bytes[i] === b);
-    return { bytes: v6.bytes, is4: mapped, is4In6: mapped, leadingZeros: v6.leadingZeros };
+    const isMapped = IPV4_MAPPED_PREFIX.every((byte, i) => v6.bytes[i] === byte);
+    return { bytes: v6.bytes, is4: isMapped, is4In6: isMapped, leadingZeros: v6.leadingZeros };
   }
   const v4 = parseIPv4(text);
   return v4 && { bytes: [...IPV4_MAPPED_PREFIX, ...v4.bytes], is4: true, is4In6: false, leadingZeros: v4.leadingZeros };
 }
 
-const formatIPv6 = (bytes: readonly number[]): string => {
-  const words = Array.from({ length: 8 }, (_, i) => bytes[2 * i] * 256 + bytes[2 * i + 1]);
-  // RFC 5952: `::` replaces the longest run of two or more zero words, and the first run wins a tie.
-  let start = -1;
-  let length = 1;
-  for (let i = 0; i < 8; i++) {
-    let j = i;
-    while (j < 8 && words[j] === 0) j++;
-    if (j - i > length) {
-      start = i;
-      length = j - i;
+/** Finds the longest run of zeros. The first run wins a tie. */
+function longestZeroRun(words: readonly number[]): { start: number; length: number } {
+  const longest = { start: 0, length: 0 };
+  let runLength = 0;
+  for (let i = 0; i < words.length; i++) {
+    runLength = words[i] === 0 ? runLength + 1 : 0;
+    if (runLength > longest.length) {
+      longest.start = i + 1 - runLength;
+      longest.length = runLength;
     }
-    if (j > i) i = j;
   }
-  const hex = (part: number[]): string => part.map((w) => w.toString(16)).join(":");
-  return start < 0 ? hex(words) : `${hex(words.slice(0, start))}::${hex(words.slice(start + length))}`;
-};
+  return longest;
+}
+
+function formatIPv6(bytes: readonly number[]): string {
+  const words = Array.from({ length: IPV6_GROUPS }, (_, i) => bytes[2 * i] * 256 + bytes[2 * i + 1]);
+  const hex = (part: number[]): string => part.map((word) => word.toString(16)).join(":");
+  // RFC 5952: `::` replaces the longest run of two or more zero words.
+  const { start, length } = longestZeroRun(words);
+  return length < 2 ? hex(words) : `${hex(words.slice(0, start))}::${hex(words.slice(start + length))}`;
+}
 
 const formatAddress = (bytes: readonly number[], is4: boolean): string =>
-  is4 ? bytes.slice(12).join(".") : formatIPv6(bytes);
+  is4 ? bytes.slice(IPV4_MAPPED_PREFIX.length).join(".") : formatIPv6(bytes);
 
 /** Formats an address like Go's net.IP.String, which prints IPv4-mapped addresses as IPv4. */
 export const ipText = (ip: ParsedIP): string => formatAddress(ip.bytes, ip.is4);
+
+/** Returns one byte of a network's mask, in the 16-byte form. An IPv4 prefix counts from bit 96 of that form. */
+function maskByte(prefix: number, addressBits: number, byteIndex: number): number {
+  const maskBits = prefix + (128 - addressBits);
+  const bitsInByte = Math.min(8, Math.max(0, maskBits - 8 * byteIndex));
+  return (0xff << (8 - bitsInByte)) & 0xff;
+}
+
+const hasHostBits = ({ network, ip }: ParsedCIDR): boolean => network.some((byte, i) => byte !== ip.bytes[i]);
 
 /** Parses a CIDR, accepting leading zeros as Go 1.16 did. */
 export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
   const slash = text.indexOf("/");
   if (slash < 0) return undefined;
   const addr = text.slice(0, slash);
-  const length = text.slice(slash + 1);
+  const prefixText = text.slice(slash + 1);
   const ip = parseIPSloppy(addr);
   const bits = addr.includes(":") ? 128 : 32;
-  if (!ip || !/^[0-9]+$/.test(length) || Number(length) > bits) return undefined;
-  const prefix = Number(length);
-  // An IPv4 prefix counts from bit 96 of the 16-byte form. Each byte keeps only its bits within the prefix.
-  const mappedPrefixBits = 128 - bits;
-  const network = ip.bytes.map((b, i) => {
-    const keptBits = Math.min(8, Math.max(0, prefix + mappedPrefixBits - 8 * i));
-    return b & (0xff << (8 - keptBits)) & 0xff;
-  });
-  return { ip, prefix, bits, network, leadingZeros: ip.leadingZeros || (length.length > 1 && length.startsWith("0")) };
+  const prefix = Number(prefixText);
+  if (!ip || !/^[0-9]+$/.test(prefixText) || prefix > bits) return undefined;
+
+  const network = ip.bytes.map((byte, i) => byte & maskByte(prefix, bits, i));
+  const leadingZeros = ip.leadingZeros || (prefixText.length > 1 && prefixText.startsWith("0"));
+  return { ip, prefix, bits, network, leadingZeros };
 }
 
 /** Formats a network like Go's net.IPNet.String. */
 export const cidrText = (cidr: ParsedCIDR): string => {
-  const mapped = cidr.bits === 128 && cidr.ip.is4 && cidr.prefix >= 96;
-  return `${formatAddress(cidr.network, cidr.bits === 32 || mapped)}/${mapped ? cidr.prefix - 96 : cidr.prefix}`;
+  // An IPv4-mapped IPv6 network is printed as IPv4.
+  const isMapped = cidr.bits === 128 && cidr.ip.is4 && cidr.prefix >= IPV4_MAPPED_PREFIX_BITS;
+  const address = formatAddress(cidr.network, cidr.bits === 32 || isMapped);
+  const prefix = isMapped ? cidr.prefix - IPV4_MAPPED_PREFIX_BITS : cidr.prefix;
+  return `${address}/${prefix}`;
 };
 
 /** Whether the network contains the address. */
 export function cidrContains(cidr: ParsedCIDR, ip: ParsedIP): boolean {
-  const mappedPrefixBits = 128 - cidr.bits;
-  return cidr.network.every((b, i) => {
-    const keptBits = Math.min(8, Math.max(0, cidr.prefix + mappedPrefixBits - 8 * i));
-    return (ip.bytes[i] & (0xff << (8 - keptBits)) & 0xff) === b;
-  });
+  return cidr.network.every((byte, i) => (ip.bytes[i] & maskByte(cidr.prefix, cidr.bits, i)) === byte);
 }
 
 export const isIPv4String = (s: string): boolean => parseIPSloppy(s)?.is4 === true;
@@ -175,7 +201,7 @@ function strictIPErrors(value: string): string[] {
 
 /**
  * Validates an IP in a legacy field. `strict` (StrictIPCIDRValidation) also rejects leading zeros and IPv4-mapped
- * addresses.
+ * addresses. A value in `storedValues` is always accepted.
  */
 export function isValidIPForLegacyField(
   field: string,
@@ -214,9 +240,7 @@ export function isValidCIDRForLegacyField(
   if (!strict) return [];
   if (cidr.leadingZeros) return [invalid(field, value, "must not have leading 0s in IP or prefix length")];
   if (cidr.ip.is4In6) return [invalid(field, value, "must not have an IPv4-mapped IPv6 address")];
-  return cidr.network.some((b, i) => b !== cidr.ip.bytes[i])
-    ? [invalid(field, value, "must not have bits set beyond the prefix length")]
-    : [];
+  return hasHostBits(cidr) ? [invalid(field, value, "must not have bits set beyond the prefix length")] : [];
 }
 
 /** Checks that a CIDR is valid and canonical. */
@@ -243,7 +267,7 @@ export function warningsForCIDR(field: string, value: string): string[] {
   const cidr = parseCIDRSloppy(value);
   if (!cidr) return [];
   const result: string[] = [];
-  if (cidr.network.some((b, i) => b !== cidr.ip.bytes[i])) {
+  if (hasHostBits(cidr)) {
     const singleAddressCidr = `${ipText(cidr.ip)}/${cidr.bits}`;
     result.push(
       `${field}: CIDR value ${quote(value)} is ambiguous in this context (should be ${quote(cidrText(cidr))} or ${quote(singleAddressCidr)}?)`,

@@ -11,6 +11,10 @@ import { type FieldError, invalid, required } from "./field.js";
 /** Length in bytes of the UTF-8 form. */
 export const byteLength = (s: string): number => Buffer.byteLength(s, "utf8");
 
+const MAX_LABEL_BYTES = 63;
+const MAX_SUBDOMAIN_BYTES = 253;
+const MAX_PORT_NAME_BYTES = 15;
+
 const MUST_BE_NON_EMPTY = "must be non-empty";
 export const IS_NEGATIVE = "must be greater than or equal to 0";
 /** Returns the error message for a value outside an inclusive range. */
@@ -22,7 +26,8 @@ const maxBytesMessage = (n: number): string => `must be no more than ${n} bytes`
 /** Builds the error message for a pattern mismatch, with upstream's punctuation between the examples. */
 export function regexError(message: string, pattern: string, ...examples: string[]): string {
   if (examples.length === 0) return `${message} (regex used for validation is '${pattern}')`;
-  return `${message} (e.g. ${examples.map((e) => `'${e}', `).join(" or ")}regex used for validation is '${pattern}')`;
+  const exampleList = examples.map((example) => `'${example}', `).join(" or ");
+  return `${message} (e.g. ${exampleList}regex used for validation is '${pattern}')`;
 }
 
 const LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
@@ -63,8 +68,8 @@ const SUBDOMAIN_TEXT =
 
 export function isDNS1123Label(value: string): string[] {
   // A valid label is ASCII, so its length equals its size in bytes.
-  if (value.length <= 63 && RE.label.test(value)) return [];
-  const result = byteLength(value) > 63 ? [maxCharactersMessage(63)] : [];
+  if (value.length <= MAX_LABEL_BYTES && RE.label.test(value)) return [];
+  const result = byteLength(value) > MAX_LABEL_BYTES ? [maxCharactersMessage(MAX_LABEL_BYTES)] : [];
   if (RE.label.test(value)) return result;
   if (RE.subdomain.test(value)) return [...result, "must not contain dots"];
   const text =
@@ -73,21 +78,21 @@ export function isDNS1123Label(value: string): string[] {
 }
 
 export function isDNS1123Subdomain(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxCharactersMessage(253)] : [];
+  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
   if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
 export function isLongName(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxBytesMessage(253)] : [];
+  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxBytesMessage(MAX_SUBDOMAIN_BYTES)] : [];
   if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name-caseless` rule of declarative validation. */
 export function isLongNameCaseless(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxBytesMessage(253)] : [];
+  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxBytesMessage(MAX_SUBDOMAIN_BYTES)] : [];
   const text =
     "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
   if (!RE.subdomainCaseless.test(value)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
@@ -96,11 +101,13 @@ export function isLongNameCaseless(value: string): string[] {
 
 /** Validates a label by the `k8s-short-name` rule of declarative validation. */
 export const isShortName = (name: string): string[] =>
-  isDNS1123Label(name).map((text) => (text === maxCharactersMessage(63) ? maxBytesMessage(63) : text));
+  isDNS1123Label(name).map((text) =>
+    text === maxCharactersMessage(MAX_LABEL_BYTES) ? maxBytesMessage(MAX_LABEL_BYTES) : text,
+  );
 
 /** Validates a DNS search path, which is a subdomain that may contain underscores (RelaxedDNSSearchValidation). */
 export function isDNS1123SubdomainWithUnderscore(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxCharactersMessage(253)] : [];
+  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
   const text =
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character";
   if (!RE.subdomainUnderscore.test(value)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
@@ -108,7 +115,7 @@ export function isDNS1123SubdomainWithUnderscore(value: string): string[] {
 }
 
 export function isDNS1035Label(value: string): string[] {
-  const result = byteLength(value) > 63 ? [maxCharactersMessage(63)] : [];
+  const result = byteLength(value) > MAX_LABEL_BYTES ? [maxCharactersMessage(MAX_LABEL_BYTES)] : [];
   const text =
     "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character";
   if (!RE.label1035.test(value)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
@@ -116,7 +123,7 @@ export function isDNS1035Label(value: string): string[] {
 }
 
 export function isWildcardDNS1123Subdomain(value: string): string[] {
-  const result = byteLength(value) > 253 ? [maxCharactersMessage(253)] : [];
+  const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
   if (!RE.wildcard.test(value)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
@@ -131,36 +138,33 @@ const QUALIFIED_TEXT = regexError(
   "123-abc",
 );
 
+function qualifiedPrefixErrors(prefix: string): string[] {
+  // Upstream uses validate/content here, whose length message says "bytes" rather than "characters".
+  const messages = prefix === "" ? [MUST_BE_NON_EMPTY] : isLongName(prefix);
+  return messages.map((message) => `prefix part ${message}`);
+}
+
 /** Validates a `[prefix/]name`, as used for label keys, lowercased annotation keys, finalizers and resource names. */
 export function isQualifiedName(value: string): string[] {
   // A fast path for valid names without a prefix. It matters because one object can contain a hundred thousand names.
-  if (value.length <= 63 && RE.qualified.test(value)) return [];
+  if (value.length <= MAX_LABEL_BYTES && RE.qualified.test(value)) return [];
   const parts = value.split("/");
   if (parts.length > 2)
     return [
       `a valid label key ${QUALIFIED_TEXT} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')`,
     ];
-  const result: string[] = [];
+
+  const result = parts.length === 2 ? qualifiedPrefixErrors(parts[0]) : [];
   const name = parts[parts.length - 1];
-  if (parts.length === 2) {
-    const prefix = parts[0];
-    if (prefix === "") result.push(`prefix part ${MUST_BE_NON_EMPTY}`);
-    else {
-      // Upstream uses validate/content here, whose length message says "bytes" rather than "characters".
-      if (byteLength(prefix) > 253) result.push(`prefix part ${maxBytesMessage(253)}`);
-      if (!RE.subdomain.test(prefix))
-        result.push(`prefix part ${regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com")}`);
-    }
-  }
   if (name === "") result.push(`name part ${MUST_BE_NON_EMPTY}`);
-  else if (byteLength(name) > 63) result.push(`name part ${maxBytesMessage(63)}`);
+  else if (byteLength(name) > MAX_LABEL_BYTES) result.push(`name part ${maxBytesMessage(MAX_LABEL_BYTES)}`);
   if (!RE.qualified.test(name)) result.push(`name part ${QUALIFIED_TEXT}`);
   return result;
 }
 
 export function isValidLabelValue(value: string): string[] {
-  if (value.length <= 63 && RE.labelValue.test(value)) return [];
-  const result = byteLength(value) > 63 ? [maxBytesMessage(63)] : [];
+  if (value.length <= MAX_LABEL_BYTES && RE.labelValue.test(value)) return [];
+  const result = byteLength(value) > MAX_LABEL_BYTES ? [maxBytesMessage(MAX_LABEL_BYTES)] : [];
   const text =
     "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
   if (!RE.labelValue.test(value)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
@@ -182,7 +186,7 @@ export const isValidGroupID = isValidUserID;
 
 export function isValidPortName(value: string): string[] {
   const result: string[] = [];
-  if (byteLength(value) > 15) result.push(maxCharactersMessage(15));
+  if (byteLength(value) > MAX_PORT_NAME_BYTES) result.push(maxCharactersMessage(MAX_PORT_NAME_BYTES));
   if (!/^[-a-z0-9]+$/.test(value))
     result.push("must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)");
   if (!/[a-z]/.test(value)) result.push("must contain at least one letter (a-z)");
@@ -219,9 +223,10 @@ export function isRelaxedEnvVarName(value: string): string[] {
 }
 
 export function isConfigMapKey(value: string): string[] {
-  if (value.length <= 253 && value[0] !== "." && RE.configMapKey.test(value)) return [];
+  // A fast path for valid keys.
+  if (value.length <= MAX_SUBDOMAIN_BYTES && value[0] !== "." && RE.configMapKey.test(value)) return [];
   const result: string[] = [];
-  if (byteLength(value) > 253) result.push(maxCharactersMessage(253));
+  if (byteLength(value) > MAX_SUBDOMAIN_BYTES) result.push(maxCharactersMessage(MAX_SUBDOMAIN_BYTES));
   const text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
   if (!RE.configMapKey.test(value)) result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
   return [...result, ...dotErrors(value)];

@@ -47,6 +47,8 @@ const BINARY_EXPONENTS: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi:
 const DECIMAL_SUFFIX = new Map(Object.entries(DECIMAL_EXPONENTS).map(([suffix, exponent]) => [exponent, suffix]));
 const BINARY_SUFFIX = new Map(Object.entries(BINARY_EXPONENTS).map(([suffix, exponent]) => [exponent, suffix]));
 
+/** The finest precision of a quantity is 10^-9. */
+const NANO_SCALE = -9;
 const MAX_INT64 = 2n ** 63n - 1n;
 const fitsInt64 = (n: bigint): boolean => n <= MAX_INT64 && n >= -MAX_INT64 - 1n;
 const abs = (n: bigint): bigint => (n < 0n ? -n : n);
@@ -67,7 +69,14 @@ export function parseQuantity(text: string): Quantity {
   return quantity;
 }
 
-function parseSuffix(suffix: string): { base: 2 | 10; exponent: number; format: QuantityFormat } | undefined {
+/** A suffix multiplies the number by `base ** exponent`. */
+interface QuantitySuffix {
+  readonly base: 2 | 10;
+  readonly exponent: number;
+  readonly format: QuantityFormat;
+}
+
+function parseSuffix(suffix: string): QuantitySuffix | undefined {
   if (Object.hasOwn(DECIMAL_EXPONENTS, suffix))
     return { base: 10, exponent: DECIMAL_EXPONENTS[suffix], format: "DecimalSI" };
   if (Object.hasOwn(BINARY_EXPONENTS, suffix))
@@ -82,71 +91,102 @@ function parseSuffix(suffix: string): { base: 2 | 10; exponent: number; format: 
 const NUMBER = /^([-+]?)0*(\d*)(?:\.(\d*))?/;
 const SUFFIX = /^[eEinumkKMGTP]*[-+]?\d*$/;
 const MAX_DIGITS = 1000;
+const MAX_FRACTION_DIGITS = 3 * MAX_DIGITS;
 
 /**
  * Shortens a very long fraction. If any dropped digit is nonzero, a final 1 is appended, so that the value still rounds
  * up the same way.
  */
-const truncateFraction = (fraction: string): string =>
-  fraction.length <= 3 * MAX_DIGITS
-    ? fraction
-    : fraction.slice(0, 3 * MAX_DIGITS) + (/[1-9]/.test(fraction.slice(3 * MAX_DIGITS)) ? "1" : "");
+function truncateFraction(fraction: string): string {
+  if (fraction.length <= MAX_FRACTION_DIGITS) return fraction;
+  const dropsNonzeroDigit = /[1-9]/.test(fraction.slice(MAX_FRACTION_DIGITS));
+  return fraction.slice(0, MAX_FRACTION_DIGITS) + (dropsNonzeroDigit ? "1" : "");
+}
 
-function parse(text: string): Quantity {
+/** The parts of a quantity's text. */
+interface QuantityParts {
+  readonly sign: bigint;
+  /** The digits before the dot, without leading zeros, or else "0". */
+  readonly integerPart: string;
+  readonly fraction: string;
+  readonly suffix: QuantitySuffix;
+  /** False for a number such as "." or "+". */
+  readonly hasDigits: boolean;
+}
+
+function splitQuantity(text: string): QuantityParts {
   if (text === "") throw new QuantityError(WRONG_FORMAT);
   // Each part may be empty: "." and "+" are zero in Go. A second dot fails like an invalid suffix.
   const [numberText, sign, integerDigits, fractionDigits = ""] = NUMBER.exec(text) as RegExpExecArray;
   const suffixText = text.slice(numberText.length);
   if (!SUFFIX.test(suffixText)) throw new QuantityError(WRONG_FORMAT);
-  const negative = sign === "-";
-  const integerPart = integerDigits || "0";
   const suffix = parseSuffix(suffixText);
   if (!suffix) throw new QuantityError(WRONG_SUFFIX);
-  const { base, exponent, format } = suffix;
+
+  const integerPart = integerDigits || "0";
   // Such large numbers are always mistakes, and computing with them would take too long.
-  if (Math.abs(exponent) > MAX_DIGITS || integerPart.length > MAX_DIGITS) throw new QuantityError(WRONG_NUMBER);
-  const fraction = truncateFraction(fractionDigits);
-  const signed = (n: bigint): bigint => (negative ? -n : n);
+  if (Math.abs(suffix.exponent) > MAX_DIGITS || integerPart.length > MAX_DIGITS) throw new QuantityError(WRONG_NUMBER);
+  return {
+    sign: sign === "-" ? -1n : 1n,
+    integerPart,
+    fraction: truncateFraction(fractionDigits),
+    suffix,
+    hasDigits: /\d/.test(numberText),
+  };
+}
+
+/** Returns the exact absolute value. */
+function magnitudeOf({ integerPart, fraction, suffix }: QuantityParts): Quantity {
+  const { base, exponent, format } = suffix;
   const digits = BigInt(integerPart + fraction);
-
-  // Go's fast path for values that surely fit an int64. Only this path keeps the original string. `spareDigits`
-  // estimates the unused decimal digits, counting three digits for each factor of 2^10.
-  let spareDigits: number;
-  if (base === 10) spareDigits = 18 - integerPart.length - fraction.length;
-  else if (fraction === "") spareDigits = 15 - integerPart.length - Math.trunc((exponent * 3) / 10) - 1;
-  else spareDigits = -1;
+  const unscaled = base === 2 ? digits << BigInt(exponent) : digits;
   const scale = (base === 10 ? exponent : 0) - fraction.length;
-  if (spareDigits >= 0 && scale >= -9) {
-    const result = base === 10 ? digits : digits << BigInt(exponent);
-    if (fitsInt64(result)) {
-      const allDigits = integerPart + fraction;
-      // Keep the original text if it already looks canonical. With a binary suffix, the number must not be a multiple
-      // of 8. Otherwise, the scale must be a multiple of 3, and the digits must neither start with 0 nor end with 000.
-      const keepsText =
-        base === 2 ? (digits & 7n) !== 0n : scale % 3 === 0 && !allDigits.endsWith("000") && allDigits[0] !== "0";
-      return { unscaled: signed(result), scale, format, ...(keepsText || text === "0" ? { text } : {}) };
-    }
+  return { unscaled, scale, format };
+}
+
+/** Go's estimate of whether a number surely fits an int64. It counts three digits for each factor of 2^10. */
+function isShortEnoughForInt64({ integerPart, fraction, suffix }: QuantityParts): boolean {
+  if (suffix.base === 10) return integerPart.length + fraction.length <= 18;
+  const suffixDigits = Math.trunc((suffix.exponent * 3) / 10);
+  return fraction === "" && integerPart.length + suffixDigits < 15;
+}
+
+/** Whether Go considers the text to be canonical already, and therefore keeps it. */
+function looksCanonical({ integerPart, fraction, suffix }: QuantityParts, scale: number): boolean {
+  const digits = integerPart + fraction;
+  if (suffix.base === 2) return BigInt(digits) % 8n !== 0n;
+  return scale % 3 === 0 && !digits.startsWith("0") && !digits.endsWith("000");
+}
+
+/** Rounds a magnitude up to nano precision, and applies the limits of the binary format. */
+function limitMagnitude(magnitude: Quantity): Quantity {
+  const { format } = magnitude;
+  const scale = Math.max(magnitude.scale, NANO_SCALE);
+  const rounded: Quantity = { unscaled: inUnits(magnitude, scale), scale, format };
+  if (format !== "BinarySI") return rounded;
+
+  // A binary quantity is capped at the largest int64, and becomes decimal if it is between 0 and 1.
+  const largest: Quantity = { unscaled: MAX_INT64, scale: 0, format };
+  if (compare(rounded, largest) > 0) return largest;
+  if (rounded.unscaled > 0n && compare(rounded, ONE) < 0) return { ...rounded, format: "DecimalSI" };
+  return rounded;
+}
+
+function parse(text: string): Quantity {
+  const parts = splitQuantity(text);
+  const magnitude = magnitudeOf(parts);
+
+  // Go's fast path, for values that fit an int64. Only this path can keep the original text.
+  if (isShortEnoughForInt64(parts) && magnitude.scale >= NANO_SCALE && fitsInt64(magnitude.unscaled)) {
+    const { unscaled, scale, format } = magnitude;
+    const keepsText = text === "0" || looksCanonical(parts, scale);
+    return { unscaled: parts.sign * unscaled, scale, format, ...(keepsText ? { text } : {}) };
   }
 
-  if (!/\d/.test(numberText)) throw new QuantityError(WRONG_NUMBER);
   // The slow path, for values that Go stores with arbitrary precision.
-  let unscaled = base === 2 ? digits << BigInt(exponent) : digits;
-  let roundedScale = scale;
-  if (roundedScale < -9) {
-    // Round the magnitude up to nano precision. The sign is applied later, so this rounds away from zero.
-    const divisor = 10n ** BigInt(-9 - roundedScale);
-    unscaled = (unscaled + divisor - 1n) / divisor;
-    roundedScale = -9;
-  }
-  const value: Quantity = { unscaled, scale: roundedScale, format };
-  // A binary quantity is capped at the largest int64, and becomes decimal if it is between 0 and 1.
-  if (format === "BinarySI") {
-    if (compare(value, { unscaled: MAX_INT64, scale: 0, format }) > 0)
-      return { unscaled: signed(MAX_INT64), scale: 0, format, big: true };
-    if (unscaled > 0n && compare(value, ONE) < 0)
-      return { unscaled: signed(unscaled), scale: roundedScale, format: "DecimalSI", big: true };
-  }
-  return { unscaled: signed(unscaled), scale: roundedScale, format, big: true };
+  if (!parts.hasDigits) throw new QuantityError(WRONG_NUMBER);
+  const { unscaled, scale, format } = limitMagnitude(magnitude);
+  return { unscaled: parts.sign * unscaled, scale, format, big: true };
 }
 
 const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };
@@ -159,28 +199,31 @@ export function formatQuantity(quantity: QuantityLike): string {
   const parsed = toQuantity(quantity);
   if (parsed.text !== undefined) return parsed.text;
   if (parsed.unscaled === 0n) return "0";
-  let { format } = parsed;
-  if (format === "BinarySI") {
-    const integer =
-      parsed.scale >= 0
-        ? parsed.unscaled * 10n ** BigInt(parsed.scale)
-        : parsed.unscaled / 10n ** BigInt(-parsed.scale);
-    const exact = parsed.scale >= 0 || integer * 10n ** BigInt(-parsed.scale) === parsed.unscaled;
-    if (exact && abs(integer) >= 1024n) {
-      let mantissa = integer;
-      let powerOf1024 = 0;
-      while (mantissa % 1024n === 0n) {
-        mantissa /= 1024n;
-        powerOf1024++;
-      }
-      return `${mantissa}${BINARY_SUFFIX.get(powerOf1024 * 10) ?? ""}`;
-    }
-    // Fall back to decimal notation for small or fractional values, which it represents exactly.
-    format = "DecimalSI";
+  return parsed.format === "BinarySI" ? formatBinary(parsed) : formatDecimal(parsed);
+}
+
+/**
+ * Formats a nonzero quantity with a binary suffix. Small or fractional values use decimal notation, which represents
+ * them exactly.
+ */
+function formatBinary(quantity: Quantity): string {
+  const isInteger = quantity.scale >= 0 || quantity.unscaled % 10n ** BigInt(-quantity.scale) === 0n;
+  let mantissa = inUnits(quantity, 0);
+  if (!isInteger || abs(mantissa) < 1024n) return formatDecimal(quantity);
+
+  let powerOf1024 = 0;
+  while (mantissa % 1024n === 0n) {
+    mantissa /= 1024n;
+    powerOf1024++;
   }
+  return `${mantissa}${BINARY_SUFFIX.get(powerOf1024 * 10) ?? ""}`;
+}
+
+/** Formats a nonzero quantity with a decimal suffix or an exponent. */
+function formatDecimal({ unscaled, scale, format }: Quantity): string {
   // Strip trailing zeros, then lower the exponent to a multiple of 3.
-  let mantissa = parsed.unscaled;
-  let exponent = parsed.scale;
+  let mantissa = unscaled;
+  let exponent = scale;
   while (mantissa % 10n === 0n) {
     mantissa /= 10n;
     exponent++;
@@ -190,7 +233,7 @@ export function formatQuantity(quantity: QuantityLike): string {
     exponent--;
   }
   if (format === "DecimalExponent") return exponent === 0 ? `${mantissa}` : `${mantissa}e${exponent}`;
-  // Above exa Go has no suffix, and prints none.
+  // Go has no suffix above E (exa), and prints none.
   return `${mantissa}${DECIMAL_SUFFIX.get(exponent) ?? ""}`;
 }
 
@@ -244,8 +287,9 @@ export function inUnits(quantity: QuantityLike, scale: number): bigint {
   const value = toQuantity(quantity);
   if (value.scale >= scale) return value.unscaled * 10n ** BigInt(value.scale - scale);
   const divisor = 10n ** BigInt(scale - value.scale);
-  const remainder = value.unscaled % divisor;
-  return value.unscaled / divisor + (remainder > 0n ? 1n : remainder < 0n ? -1n : 0n);
+  const truncated = value.unscaled / divisor;
+  if (value.unscaled % divisor === 0n) return truncated;
+  return value.unscaled > 0n ? truncated + 1n : truncated - 1n;
 }
 
 /** `inUnits` as a number, which loses precision above 2^53. */

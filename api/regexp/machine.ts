@@ -10,8 +10,13 @@ import { type RegExpAssertion, RegExpError } from "./syntax.js";
 /** The category of the character next to a position, as needed to evaluate assertions. */
 type Side = "none" | "newline" | "word" | "other";
 const NEWLINE = 10;
+/** Takes the place of a rune at the end of the text. */
+const END_OF_TEXT = -1;
+/** The largest rune that takes only one UTF-16 code unit. */
+const MAX_SINGLE_UNIT_RUNE = 0xffff;
 
 const classifyRune = (rune: number): Side => {
+  if (rune === END_OF_TEXT) return "none";
   if (rune === NEWLINE) return "newline";
   return rune < 128 && includes(WORD, rune) ? "word" : "other";
 };
@@ -26,9 +31,11 @@ function assertionMatches(assertion: RegExpAssertion, before: Side, after: Side)
       return before === "none" || before === "newline";
     case "lineEnd":
       return after === "none" || after === "newline";
-    default:
+    default: {
       // `\b` matches if exactly one side is a word character, and `\B` otherwise.
-      return ((before === "word") !== (after === "word")) === (assertion === "word");
+      const isBoundary = (before === "word") !== (after === "word");
+      return assertion === "word" ? isBoundary : !isBoundary;
+    }
   }
 }
 
@@ -52,6 +59,23 @@ const MAX_CACHE_RESETS = 2;
 /** The maximum number of steps in one search. Only malicious patterns reach it, after about half a second. */
 const MAX_WORK = 30_000_000;
 
+/** Starts a character class at each range, and another right after it. `ranges` alternates first and last runes. */
+function addClassStarts(classStarts: Set<number>, ranges: readonly number[]): void {
+  for (let i = 0; i < ranges.length; i += 2) {
+    const last = ranges[i + 1];
+    classStarts.add(ranges[i]);
+    if (last !== MAX_RUNE) classStarts.add(last + 1);
+  }
+}
+
+/** The active threads of an NFA simulation, in priority order. */
+interface RegExpThreads {
+  /** The index of each thread's instruction. */
+  steps: number[];
+  /** The offset at which each thread's match began. */
+  starts: number[];
+}
+
 /**
  * Runs a program over a string. The time grows only with the lengths of text and pattern. `test` caches the states that
  * it finds, so that most characters need one lookup. Source: Go's regexp/exec.go, and RE2's cached automaton.
@@ -72,6 +96,7 @@ export class RegExpMachine {
   private readonly stack: Uint32Array;
   private generation = 0;
   private cacheResets = 0;
+  /** The number of instructions that the current search has visited. */
   private work = 0;
   /** The number of steps in the program. */
   readonly size: number;
@@ -82,16 +107,14 @@ export class RegExpMachine {
     let hasLineOrWordAssertions = false;
     for (const step of program.steps) {
       if (step.op === "place" && step.place !== "begin" && step.place !== "end") hasLineOrWordAssertions = true;
-      if (step.op !== "char") continue;
-      for (let i = 0; i < step.ranges.length; i += 2) {
-        classStarts.add(step.ranges[i]);
-        if (step.ranges[i + 1] !== MAX_RUNE) classStarts.add(step.ranges[i + 1] + 1);
-      }
+      if (step.op === "char") addClassStarts(classStarts, step.ranges);
     }
-    // Line and word assertions need classes for newlines and word characters. WORD alternates the first and last runes
-    // of its ranges, and a new class starts one after each last rune.
-    if (hasLineOrWordAssertions)
-      for (const rune of [NEWLINE, NEWLINE + 1, ...WORD.map((r, i) => r + (i & 1))]) classStarts.add(rune);
+    // Line and word assertions need classes for newlines and word characters.
+    if (hasLineOrWordAssertions) {
+      addClassStarts(classStarts, [NEWLINE, NEWLINE]);
+      addClassStarts(classStarts, WORD);
+    }
+
     this.classStarts = [...classStarts].sort((a, b) => a - b);
     this.sides = this.classStarts.map((rune) => (hasLineOrWordAssertions ? classifyRune(rune) : "other"));
     for (let rune = 0; rune < 128; rune++) this.asciiClasses[rune] = this.findClass(rune);
@@ -113,8 +136,8 @@ export class RegExpMachine {
 
   /**
    * Starting at the instruction `from`, follows every transition that consumes no character. For each instruction
-   * reached that accepts `rune`, appends its successor to `result`, in priority order. `rune` is -1 at the end of the
-   * text. Returns true if the pattern can end here.
+   * reached that accepts `rune`, appends its successor to `result`, in priority order. Returns true if the pattern can
+   * end here.
    */
   private followTransitions(from: number, before: Side, after: Side, rune: number, result: number[]): boolean {
     const { stack, reached, generation } = this;
@@ -128,7 +151,7 @@ export class RegExpMachine {
       this.work++;
       const step = steps[index];
       if (step.op === "char") {
-        if (rune >= 0 && includes(step.ranges, rune)) result.push(step.next);
+        if (rune !== END_OF_TEXT && includes(step.ranges, rune)) result.push(step.next);
       } else if (step.op === "split") {
         stack[stackSize++] = step.second;
         stack[stackSize++] = step.first;
@@ -142,6 +165,7 @@ export class RegExpMachine {
   private nextGeneration(): void {
     if (this.work > MAX_WORK) throw new RegExpError("pattern takes too long on this text");
     if (++this.generation < 0xffffffff) return;
+    // Start over before the generation overflows its 32 bits.
     this.reached.fill(0);
     this.generation = 1;
   }
@@ -182,10 +206,8 @@ export class RegExpMachine {
     this.work += steps.length;
     for (const step of steps) if (this.followTransitions(step, before, after, rune, next)) return true;
     // A new match can also start here, unless the pattern is anchored and this is not the start of the text.
-    return (
-      (before === "none" || !this.program.anchored) &&
-      this.followTransitions(this.program.start, before, after, rune, next)
-    );
+    if (this.program.anchored && before !== "none") return false;
+    return this.followTransitions(this.program.start, before, after, rune, next);
   }
 
   /** Whether the pattern matches anywhere in the text. */
@@ -200,7 +222,7 @@ export class RegExpMachine {
       if (unit < 128) charClass = this.asciiClasses[unit];
       else {
         const rune = text.codePointAt(i) as number;
-        if (rune > 0xffff) i++;
+        if (rune > MAX_SINGLE_UNIT_RUNE) i++;
         charClass = this.findClass(rune);
       }
       let next = state.next[charClass];
@@ -208,48 +230,52 @@ export class RegExpMachine {
         next = this.advance(state, charClass);
         state.next[charClass] = next;
       }
+      // MATCH and DEAD end the search.
       if (typeof next === "boolean") return next;
       state = next;
     }
-    state.end ??= this.followAllTransitions(state, "none", -1, []);
+    state.end ??= this.followAllTransitions(state, "none", END_OF_TEXT, []);
     return state.end;
+  }
+
+  /** Moves the threads past `rune`, in place. If a thread matches before the rune, returns the start of its match. */
+  private advanceThreads(threads: RegExpThreads, before: Side, after: Side, rune: number): number | undefined {
+    this.nextGeneration();
+    const { steps, starts } = threads;
+    threads.steps = [];
+    threads.starts = [];
+    for (let i = 0; i < steps.length; i++) {
+      const isMatch = this.followTransitions(steps[i], before, after, rune, threads.steps);
+      // The successors of a thread inherit its start.
+      while (threads.starts.length < threads.steps.length) threads.starts.push(starts[i]);
+      // Drop the threads of lower priority. Those of higher priority continue, and may replace this match.
+      if (isMatch) return starts[i];
+    }
+    return undefined;
   }
 
   /** Returns the leftmost match at or after an index, with Perl's preference among alternatives. */
   find(text: string, from: number): readonly [start: number, end: number] | undefined {
     this.work = 0;
     let found: readonly [number, number] | undefined;
-    /**
-     * The active threads as instruction indexes, in priority order. `starts` holds the offset at which each thread's
-     * match began.
-     */
-    let threads: number[] = [];
-    let starts: number[] = [];
+    const threads: RegExpThreads = { steps: [], starts: [] };
     let before: Side = from === 0 ? "none" : classifyRune(text.charCodeAt(from - 1));
     for (let offset = from; ; ) {
-      const rune = offset < text.length ? (text.codePointAt(offset) as number) : -1;
-      const after: Side = rune < 0 ? "none" : classifyRune(rune);
-      const next: number[] = [];
-      const nextStarts: number[] = [];
-      this.nextGeneration();
       if (!found && (offset === 0 || !this.program.anchored)) {
-        threads.push(this.program.start);
-        starts.push(offset);
+        threads.steps.push(this.program.start);
+        threads.starts.push(offset);
       }
-      for (const [i, step] of threads.entries()) {
-        const start = starts[i];
-        const isMatch = this.followTransitions(step, before, after, rune, next);
-        while (nextStarts.length < next.length) nextStarts.push(start);
-        if (!isMatch) continue;
-        // Drop the threads of lower priority. Those of higher priority continue, and may replace this match.
-        found = [start, offset];
-        break;
-      }
-      if (rune < 0 || (next.length === 0 && (found || this.program.anchored))) return found;
-      threads = next;
-      starts = nextStarts;
+
+      const rune = text.codePointAt(offset) ?? END_OF_TEXT;
+      const after = classifyRune(rune);
+      const matchStart = this.advanceThreads(threads, before, after, rune);
+      if (matchStart !== undefined) found = [matchStart, offset];
+
+      if (rune === END_OF_TEXT) return found;
+      const canStartLater = !found && !this.program.anchored;
+      if (threads.steps.length === 0 && !canStartLater) return found;
       before = after;
-      offset += rune > 0xffff ? 2 : 1;
+      offset += rune > MAX_SINGLE_UNIT_RUNE ? 2 : 1;
     }
   }
 }

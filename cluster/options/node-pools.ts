@@ -15,6 +15,7 @@ import { formatOptionValue, isNonEmptyString, isNonNegativeInteger, isObject, ty
 const MAX_NODES = 5000;
 /** Leaves room for a numeric suffix, so that node names are valid DNS labels. */
 const MAX_POOL_NAME_BYTES = 58;
+const MAX_REPORTED_PROBLEMS = 10;
 
 type PoolFields = Readonly<Record<string, unknown>>;
 
@@ -81,15 +82,22 @@ export function* validateCapacity(capacity: PoolFields, prefix: string): Iterabl
   }
 }
 
+const POOL_FIELD_BY_NODE_FIELD = { "metadata.taints": "taints", "status.capacity": "capacity" };
+
+/** Converts a Node's field path to the pool's: `status.capacity.cpu` becomes `capacity.cpu`. */
+function toPoolFieldPath(nodePath: string): string {
+  for (const [nodeField, poolField] of Object.entries(POOL_FIELD_BY_NODE_FIELD)) {
+    if (nodePath.startsWith(nodeField)) return poolField + nodePath.slice(nodeField.length);
+  }
+  return nodePath;
+}
+
 /** Validates a Node built from the pool, and maps the errors to the pool's field paths. */
 function* validatePoolNode(pool: NodePool, prefix: string): Iterable<string> {
   const node = buildNode("node", "zone", pool);
-  const poolFields = { "metadata.taints": "taints", "status.capacity": "capacity" };
   const errors = [...validateLabels(pool.labels, "labels"), ...validateNode(node)];
-  for (const { field, message } of errors) {
-    const [nodeField, poolField] = Object.entries(poolFields).find(([start]) => field.startsWith(start)) ?? ["", ""];
-    yield `${prefix}.${poolField}${field.slice(nodeField.length)}: ${message}`;
-  }
+  for (const { field, message } of errors) yield `${prefix}.${toPoolFieldPath(field)}: ${message}`;
+
   // Zones and the machine type must be valid label values. The label keys here are arbitrary.
   for (const [i, zone] of (pool.zones ?? []).entries())
     for (const { message } of validateLabels({ zone }, "")) yield `${prefix}.zones[${i}]: ${message}`;
@@ -97,25 +105,31 @@ function* validatePoolNode(pool: NodePool, prefix: string): Iterable<string> {
     yield `${prefix}.machineType: ${message}`;
 }
 
+/** Returns an error message if a pool's field is unknown or its value has the wrong type. */
+function validatePoolField(name: string, value: unknown, prefix: string): string | undefined {
+  if (Object.hasOwn(FIELDS, name)) {
+    const rule = FIELDS[name as keyof NodePool];
+    if (rule.isValid(value)) return undefined;
+    return `${prefix}.${name} must be ${rule.expected}, not ${formatOptionValue(value)}`;
+  }
+  if (Object.hasOwn(FIELD_SUGGESTIONS, name)) return `${prefix}.${name}: write this as ${FIELD_SUGGESTIONS[name]}`;
+  const knownNames = Object.keys(FIELDS);
+  return `${prefix} has no field ${JSON.stringify(name)}. It has ${knownNames.join(", ")}.${didYouMean(name, knownNames)}`;
+}
+
 function* validateNodePool(pool: unknown, prefix: string): Iterable<string> {
   if (!isObject(pool))
     return yield `${prefix} must be an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
+
   const fields = pool as PoolFields;
-  let isValid = true;
-  for (const [name, value] of Object.entries(fields)) {
-    const rule = Object.hasOwn(FIELDS, name) ? FIELDS[name as keyof NodePool] : undefined;
-    if (rule?.isValid(value)) continue;
-    isValid = false;
-    if (rule) yield `${prefix}.${name} must be ${rule.expected}, not ${formatOptionValue(value)}`;
-    else if (Object.hasOwn(FIELD_SUGGESTIONS, name))
-      yield `${prefix}.${name}: write this as ${FIELD_SUGGESTIONS[name]}`;
-    else
-      yield `${prefix} has no field ${JSON.stringify(name)}. It has ${Object.keys(FIELDS).join(", ")}.${didYouMean(name, Object.keys(FIELDS))}`;
-  }
+  const fieldErrors = Object.entries(fields).flatMap(([name, value]) => validatePoolField(name, value, prefix) ?? []);
+  yield* fieldErrors;
   if (fields.name === undefined) return yield `${prefix} has no name`;
-  if (!isValid) return;
+  if (fieldErrors.length > 0) return;
+
   const { name, capacity = {} } = pool as NodePool;
-  for (const text of isDNS1123Label(name)) yield `${prefix}.name: ${formatOptionValue(name)}: ${text}`;
+  const nameErrors = isDNS1123Label(name);
+  for (const error of nameErrors) yield `${prefix}.name: ${formatOptionValue(name)}: ${error}`;
   if (byteLength(name) > MAX_POOL_NAME_BYTES) yield `${prefix}.name: must be no more than ${MAX_POOL_NAME_BYTES} bytes`;
   const capacityErrors = [...validateCapacity(capacity, `${prefix}.capacity.`)];
   yield* capacityErrors.length > 0 ? capacityErrors : validatePoolNode(pool as NodePool, prefix);
@@ -126,9 +140,11 @@ export function validateNodePools(pools: unknown): string[] {
   if (!Array.isArray(pools)) return [`nodePools must be a list of pools, not ${formatOptionValue(pools)}`];
   const errors = pools.flatMap((pool, i) => [...validateNodePool(pool, `nodePools[${i}]`)]);
   if (errors.length > 0) return errors;
+
   const names = (pools as NodePool[]).map(({ name }) => name);
   const duplicateIndex = names.findIndex((name, i) => names.indexOf(name) < i);
   if (duplicateIndex >= 0) return [`nodePools[${duplicateIndex}].name: duplicate pool name ${names[duplicateIndex]}`];
+
   const count = countNodes(pools);
   return count > MAX_NODES ? [`nodePools: ${count} nodes exceed the limit of ${MAX_NODES}`] : [];
 }
@@ -142,6 +158,6 @@ export async function readNodePools(file: string): Promise<readonly NodePool[]> 
   if (nodePools === undefined) throw new Error(`${file}: expected a top-level list \`nodePools\``);
   const unknownFields = Object.keys(others).map((name) => `${file}: unknown top-level field ${JSON.stringify(name)}`);
   const problems = [...unknownFields, ...validateNodePools(nodePools).map((problem) => `${file}: ${problem}`)];
-  if (problems.length > 0) throw new LinesError(problems.slice(0, 10));
+  if (problems.length > 0) throw new LinesError(problems.slice(0, MAX_REPORTED_PROBLEMS));
   return nodePools as readonly NodePool[];
 }

@@ -7,10 +7,7 @@ export interface OptionRule {
   /** The expected value, in words. */
   readonly expected: string;
   readonly isValid: OptionPredicate;
-  /**
-   * Whether an invalid value causes only a warning instead of an error. This keeps values working that an earlier
-   * release accepted.
-   */
+  /** Whether an invalid value causes only a warning instead of an error, because an earlier release accepted it. */
   readonly isTolerated?: OptionPredicate;
   /** Treats a tolerated value as unset. */
   readonly treatAsUnset?: true;
@@ -57,11 +54,13 @@ export const within = (
   expected = `an object: { ${Object.keys(rules).join(", ")} }`,
 ): OptionRule => ({ expected, isValid: isObject, within: rules });
 
+const MAX_SHOWN_VALUE_LENGTH = 60;
+
 /** Formats a value briefly for error messages, omitting function bodies. */
 export function formatOptionValue(value: unknown): string {
   if (typeof value === "function") return "a function";
   const text = typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
-  return text.length > 60 ? `${text.slice(0, 60)} …` : text;
+  return text.length > MAX_SHOWN_VALUE_LENGTH ? `${text.slice(0, MAX_SHOWN_VALUE_LENGTH)} …` : text;
 }
 
 interface OptionProblem {
@@ -90,31 +89,35 @@ const MAX_LISTED_OPTIONS = 10;
 /** A hint for nested options that were given as one name, such as `admission.enable`. */
 function nestedOptionHint(name: string, names: readonly string[]): string {
   const parts = name.split(".");
-  return parts.length > 1 && names.includes(parts[0])
-    ? ` Write ${parts.reduceRight((inner, part) => `{ ${part}: ${inner} }`, "…")}.`
-    : "";
+  if (parts.length === 1 || !names.includes(parts[0])) return "";
+  const nestedForm = parts.reduceRight((inner, part) => `{ ${part}: ${inner} }`, "…");
+  return ` Write ${nestedForm}.`;
 }
 
-/** Yields every invalid or unknown option. `owner` is the function name for messages. */
+function unknownOptionProblem(name: string, path: string, rules: OptionRules, functionName: string): OptionProblem {
+  const names = Object.keys(rules);
+  const suggestion = nestedOptionHint(name, names) || didYouMean(name, names);
+  const optionList = suggestion && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
+  return {
+    path,
+    isForeign: suggestion === "",
+    isTolerated: false,
+    text: `${functionName} has no option ${JSON.stringify(path)}.${optionList}${suggestion}`,
+  };
+}
+
+/** Yields every invalid or unknown option. For nested options, `prefix` is the parent's path, such as `dns.`. */
 export function* findOptionProblems(
   options: object,
   rules: OptionRules,
   functionName: string,
   prefix = "",
 ): Iterable<OptionProblem> {
-  const names = Object.keys(rules);
   for (const [name, value] of Object.entries(options)) {
     if (isUnset(name, value)) continue;
     const path = prefix + name;
     if (!Object.hasOwn(rules, name)) {
-      const suggestion = nestedOptionHint(name, names) || didYouMean(name, names);
-      const optionList = suggestion && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
-      yield {
-        path,
-        isForeign: suggestion === "",
-        isTolerated: false,
-        text: `${functionName} has no option ${JSON.stringify(path)}.${optionList}${suggestion}`,
-      };
+      yield unknownOptionProblem(name, path, rules, functionName);
       continue;
     }
     const { expected, isValid, isTolerated, within, hint } = rules[name];
@@ -133,12 +136,9 @@ export function* findOptionProblems(
  * that `Array.map` passes to a callback.
  */
 export function assertNoOptions(call: string, [options]: readonly unknown[]): void {
-  if (
-    isObject(options) &&
-    Object.getPrototypeOf(options) === Object.prototype &&
-    Object.keys(options as object).length > 0
-  )
-    throw new TypeError(`${call} takes no options, but got ${Object.keys(options as object).join(", ")}`);
+  if (!isObject(options) || Object.getPrototypeOf(options) !== Object.prototype) return;
+  const names = Object.keys(options as object);
+  if (names.length > 0) throw new TypeError(`${call} takes no options, but got ${names.join(", ")}`);
 }
 
 /**

@@ -35,9 +35,145 @@ export interface ThreadCluster extends Omit<Cluster, "client" | "informers" | "c
 function toCloneable(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toCloneable);
   if (typeof value !== "object" || value === null || ArrayBuffer.isView(value)) return value;
+  // A URL becomes a file path or a string.
   if ("href" in value && "protocol" in value)
     return value.protocol === "file:" ? fileURLToPath(value as URL) : String(value.href);
   return JSON.parse(jsonText(toPlainJson(value)).text);
+}
+
+/** Creates an error whose stack begins at the caller of `callee`, not inside this module. */
+// biome-ignore lint/complexity/noBannedTypes: V8 accepts any function
+function captureCallSite(callee: Function): Error {
+  const caller = new Error();
+  Error.captureStackTrace(caller, callee);
+  return caller;
+}
+
+/** Sends operations to one cluster in the worker thread, and manages the lifetime of that cluster and its forks. */
+class ThreadClusterChannel {
+  private readonly forks = new Set<Promise<ThreadCluster>>();
+  private stopping: Promise<void> | undefined;
+
+  constructor(
+    private readonly thread: WorkerThread,
+    private readonly id: number,
+    private readonly onStopped: () => void,
+  ) {
+    thread.retain();
+  }
+
+  /** Whether `stop` has been called. */
+  get isStopping(): boolean {
+    return this.stopping !== undefined;
+  }
+
+  callSync<T>(operation: string, ...args: unknown[]): T {
+    return this.thread.callSync(captureCallSite(this.callSync), this.id, operation, ...args);
+  }
+
+  callAsync<T>(operation: string, ...args: unknown[]): Promise<T> {
+    return this.thread.call(captureCallSite(this.callAsync), this.id, operation, ...args);
+  }
+
+  /** Creates an asynchronous method that passes its arguments to the operation. */
+  // biome-ignore lint/suspicious/noExplicitAny: the result has the type of the cluster's method in the worker
+  remoteMethod(operation: string): any {
+    const { thread, id } = this;
+    return function call(...args: unknown[]): unknown {
+      return thread.call(captureCallSite(call), id, operation, ...args);
+    };
+  }
+
+  fork(): Promise<ThreadCluster> {
+    if (this.isStopping) throw clusterStoppedError();
+    const fork = this.callAsync<ClusterDescription>("fork").then((description) =>
+      createThreadClusterProxy(this.thread, description, () => this.forks.delete(fork)),
+    );
+    this.forks.add(fork);
+    return fork;
+  }
+
+  stop(): Promise<void> {
+    this.stopping ??= this.stopClusterAndForks();
+    return this.stopping;
+  }
+
+  private async stopClusterAndForks(): Promise<void> {
+    // Stop all forks, including those that are still starting. Ignore errors, because the caller of `fork()` has
+    // already received any startup error.
+    await Promise.all([...this.forks].map((fork) => fork.then((cluster) => cluster.stop()).catch(() => {})));
+    // If the thread has ended, its cluster has already stopped.
+    if (!this.thread.hasEnded) await this.callAsync("stop");
+    this.onStopped();
+    await this.thread.release();
+  }
+}
+
+async function* followLogs(
+  channel: ThreadClusterChannel,
+  object: unknown,
+  options: unknown,
+): AsyncGenerator<string, undefined> {
+  const logId = await channel.callAsync<number>("follow", object, options);
+  try {
+    for (;;) {
+      const { done, value } = await channel.callAsync<IteratorResult<string>>("line", logId);
+      if (done) return;
+      yield value;
+    }
+  } finally {
+    if (!channel.isStopping) await channel.callAsync("unfollow", logId);
+  }
+}
+
+function createFaultProxy(channel: ThreadClusterChannel, faultId: string): Fault {
+  const end = async (): Promise<void> => {
+    if (!channel.isStopping) await channel.callAsync("endFault", faultId);
+  };
+  return {
+    id: faultId,
+    get hits() {
+      return channel.callSync<number>("hits", faultId);
+    },
+    end,
+    [Symbol.asyncDispose]: end,
+  };
+}
+
+const createTimeProxy = (channel: ThreadClusterChannel): ManualTime => ({
+  now: () => channel.callSync("time"),
+  advance: channel.remoteMethod("advance"),
+  settle: channel.remoteMethod("settleTime"),
+});
+
+/** Creates `fetch`. For each connection, the worker opens a local port that leads to the target in the cluster. */
+function createFetchProxy(channel: ThreadClusterChannel, ca: string): Cluster["fetch"] {
+  const fetchThroughTunnel = createFetchCall(
+    async (...target) => connect(await channel.callAsync<number>("tunnel", ...target), "127.0.0.1"),
+    ca,
+  );
+  return (input, options) =>
+    fetchThroughTunnel(input, options).catch((error) =>
+      Promise.reject(channel.isStopping ? clusterStoppedError() : error),
+    );
+}
+
+/** Creates `snapshot` and `restore`. The snapshots stay in the worker, and the main thread refers to them by ID. */
+function createSnapshotMethods(channel: ThreadClusterChannel): Pick<Cluster, "snapshot" | "restore"> {
+  const snapshotIds = new WeakMap<Snapshot, number>();
+  return {
+    async snapshot() {
+      const { id: snapshotId, revision } = await channel.callAsync<{ id: number; revision: number }>("snapshot");
+      const snapshot: Snapshot = { revision };
+      snapshotIds.set(snapshot, snapshotId);
+      return snapshot;
+    },
+    async restore(snapshot) {
+      const snapshotId = snapshotIds.get(snapshot);
+      if (snapshotId === undefined) throw new TypeError("restore expects a snapshot taken from the same cluster");
+      await channel.callAsync("restore", snapshotId);
+    },
+  };
 }
 
 /** Creates the main thread's proxy for a cluster. `kubeconfigPath` is the path given in the `kubeconfig` option. */
@@ -48,80 +184,16 @@ export function createThreadClusterProxy(
   kubeconfigPath?: string,
 ): ThreadCluster {
   const { id, isTimed, ...fixedProperties } = description;
-  thread.retain();
-
-  /** Creates an error whose stack begins at the caller, not inside this module. */
-  // biome-ignore lint/complexity/noBannedTypes: any function will do for V8
-  const captureCallSite = (callee: Function): Error => {
-    const caller = new Error();
-    Error.captureStackTrace(caller, callee);
-    return caller;
-  };
-  // biome-ignore lint/suspicious/noExplicitAny: the types are those of the cluster there
-  const remoteMethod = (operation: string): any =>
-    function call(...args: unknown[]): unknown {
-      return thread.call(captureCallSite(call), id, operation, ...args);
-    };
-  const callSync = <T>(operation: string, ...args: unknown[]): T =>
-    thread.callSync(captureCallSite(callSync), id, operation, ...args);
-  const callAsync = <T>(operation: string, ...args: unknown[]): Promise<T> =>
-    thread.call(captureCallSite(callAsync), id, operation, ...args);
-
-  let stopping: Promise<void> | undefined;
-  async function* followLogs(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
-    const logId = await callAsync<number>("follow", object, options);
-    try {
-      for (;;) {
-        const { done, value } = await callAsync<IteratorResult<string>>("line", logId);
-        if (done) return;
-        yield value;
-      }
-    } finally {
-      if (!stopping) await callAsync("unfollow", logId);
-    }
-  }
-  const createFaultProxy = (faultId: string): Fault => {
-    const end = async (): Promise<void> => {
-      if (!stopping) await callAsync("endFault", faultId);
-    };
-    return {
-      id: faultId,
-      get hits() {
-        return callSync<number>("hits", faultId);
-      },
-      end,
-      [Symbol.asyncDispose]: end,
-    };
-  };
-  function requests(selection?: RequestSelection): AuditEvent[] {
-    return thread.callSync(captureCallSite(requests), id, "requests", selection);
-  }
-  const time: ManualTime = {
-    now: () => callSync("time"),
-    advance: remoteMethod("advance"),
-    settle: remoteMethod("settleTime"),
-  };
-  const fetchThroughTunnel = createFetchCall(
-    async (...target) => connect(await callAsync<number>("tunnel", ...target), "127.0.0.1"),
-    fixedProperties.ca,
-  );
-  const snapshotIds = new WeakMap<Snapshot, number>();
+  const channel = new ThreadClusterChannel(thread, id, onStopped);
   const getKubeconfigFile = kubeconfigFileGetter(
     { server: fixedProperties.url, kubeconfig: fixedProperties.kubeconfig },
     kubeconfigPath,
     fixedProperties.context,
   );
-  const forks = new Set<Promise<ThreadCluster>>();
-  const stopClusterAndForks = async (): Promise<void> => {
-    // Stop all forks, including those that are still starting. Ignore errors, because the caller of `fork()` has
-    // already received any startup error.
-    await Promise.all([...forks].map((fork) => fork.then((cluster) => cluster.stop()).catch(() => {})));
-    // if the thread has ended, its cluster has stopped
-    if (!thread.hasEnded) await callAsync("stop");
-    onStopped();
-    await thread.release();
-  };
-  const stop = (): Promise<void> => (stopping ??= stopClusterAndForks());
+  const stop = (): Promise<void> => channel.stop();
+  function requests(selection?: RequestSelection): AuditEvent[] {
+    return thread.callSync(captureCallSite(requests), id, "requests", selection);
+  }
 
   return {
     ...fixedProperties,
@@ -129,71 +201,58 @@ export function createThreadClusterProxy(
       return getKubeconfigFile();
     },
     get dnsPort() {
-      return callSync<Cluster>("names").dnsPort;
+      return channel.callSync<Cluster>("names").dnsPort;
     },
     get dnsExtra() {
-      return callSync<Cluster>("names").dnsExtra;
+      return channel.callSync<Cluster>("names").dnsExtra;
     },
     get grpcPort() {
-      return callSync<Cluster>("names").grpcPort;
+      return channel.callSync<Cluster>("names").grpcPort;
     },
     app: createRequestHandler({ server: fixedProperties.url, ca: fixedProperties.ca, token: fixedProperties.token }),
-    time: (isTimed ? time : undefined) as ManualTime,
+    time: (isTimed ? createTimeProxy(channel) : undefined) as ManualTime,
     apply: async function apply<T>(what: string | object, options?: NamespacedOptions): Promise<T[]> {
       return thread.call(captureCallSite(apply), id, "apply", toCloneable(what), options);
     },
-    wait: remoteMethod("wait"),
-    get: remoteMethod("get"),
-    list: remoteMethod("list"),
+    wait: channel.remoteMethod("wait"),
+    get: channel.remoteMethod("get"),
+    list: channel.remoteMethod("list"),
     patch: function patch(object: unknown, body: unknown, options: unknown) {
       return thread.call(captureCallSite(patch), id, "patch", object, toPlainJson(body), options);
     } as Cluster["patch"],
-    scale: remoteMethod("scale"),
-    delete: remoteMethod("delete"),
-    diagnose: remoteMethod("diagnose"),
+    scale: channel.remoteMethod("scale"),
+    delete: channel.remoteMethod("delete"),
+    diagnose: channel.remoteMethod("diagnose"),
     logs: ((object, options) =>
-      options?.follow ? followLogs(object, options) : callAsync("logs", object, options)) as Cluster["logs"],
-    exec: remoteMethod("exec"),
-    fetch: (input, options) =>
-      fetchThroughTunnel(input, options).catch((error) => Promise.reject(stopping ? clusterStoppedError() : error)),
-    portForward: remoteMethod("portForward"),
-    events: remoteMethod("events"),
-    why: remoteMethod("why"),
+      options?.follow
+        ? followLogs(channel, object, options)
+        : channel.callAsync("logs", object, options)) as Cluster["logs"],
+    exec: channel.remoteMethod("exec"),
+    fetch: createFetchProxy(channel, fixedProperties.ca),
+    portForward: channel.remoteMethod("portForward"),
+    events: channel.remoteMethod("events"),
+    why: channel.remoteMethod("why"),
     user: function user(options) {
       const credential = thread.callSync<User>(captureCallSite(user), id, "user", options);
       return createUserHandle(credential, credential.kubeconfig);
     },
     fault: function fault(options: FaultOptions | NodeFault) {
       const caller = captureCallSite(fault);
-      return options?.node === undefined
-        ? createFaultProxy(thread.callSync(caller, id, "fault", options))
-        : thread.call<string>(caller, id, "nodeFault", options).then(createFaultProxy);
+      if (options?.node === undefined) return createFaultProxy(channel, thread.callSync(caller, id, "fault", options));
+      return thread
+        .call<string>(caller, id, "nodeFault", options)
+        .then((faultId) => createFaultProxy(channel, faultId));
     } as Cluster["fault"],
     requests: Object.defineProperties(requests as RecordedRequests, {
-      clear: { value: () => callSync("clearRequests") },
-      dropped: { get: () => callSync("droppedRequests") },
+      clear: { value: () => channel.callSync("clearRequests") },
+      dropped: { get: () => channel.callSync("droppedRequests") },
     }),
-    settle: remoteMethod("settle"),
+    settle: channel.remoteMethod("settle"),
     async fork(...args: unknown[]) {
       assertNoOptions("fork", args);
-      if (stopping) throw clusterStoppedError();
-      const fork = callAsync<ClusterDescription>("fork").then((forkDescription) =>
-        createThreadClusterProxy(thread, forkDescription, () => forks.delete(fork)),
-      );
-      forks.add(fork);
-      return fork;
+      return channel.fork();
     },
-    async snapshot() {
-      const { id: snapshotId, revision } = await callAsync<{ id: number; revision: number }>("snapshot");
-      const snapshot: Snapshot = { revision };
-      snapshotIds.set(snapshot, snapshotId);
-      return snapshot;
-    },
-    async restore(snapshot) {
-      const snapshotId = snapshotIds.get(snapshot);
-      if (snapshotId === undefined) throw new TypeError("restore expects a snapshot taken from the same cluster");
-      await callAsync("restore", snapshotId);
-    },
+    ...createSnapshotMethods(channel),
     stop,
     [Symbol.asyncDispose]: stop,
   };

@@ -31,6 +31,7 @@ export interface ClusterDescription
   readonly isTimed: boolean;
 }
 
+/** A cluster, with the objects that cannot be sent to the main thread, which refers to them by ID instead. */
 interface HostedCluster {
   readonly id: number;
   readonly cluster: Cluster;
@@ -39,7 +40,7 @@ interface HostedCluster {
   readonly logs: Map<number, AsyncIterator<string>>;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: the types of the other side are those of the cluster
+// biome-ignore lint/suspicious/noExplicitAny: the proxy in the main thread checks the arguments' types
 type ThreadOperation = (hosted: HostedCluster, ...args: any[]) => unknown;
 
 const FORWARDED_METHODS = [
@@ -60,14 +61,19 @@ const FORWARDED_METHODS = [
   "requests",
 ] as const;
 
-export function serveClusters({ port, now: syncPort, signal }: ThreadPorts): void {
-  const clusters = new Map<number, HostedCluster>();
-  const pendingCallbacks = new Map<number, (result: CallbackResult) => void>();
-  let lastId = 0;
+/** The running clusters of this thread. */
+class HostedClusterRegistry {
+  readonly clusters = new Map<number, HostedCluster>();
+  private lastId = 0;
 
-  const registerCluster = (cluster: Cluster): ClusterDescription => {
-    const id = ++lastId;
-    clusters.set(id, { id, cluster, faults: new Map(), snapshots: [], logs: new Map() });
+  /** Returns a new ID for a cluster, a log stream or a callback invocation. */
+  nextId(): number {
+    return ++this.lastId;
+  }
+
+  register(cluster: Cluster): ClusterDescription {
+    const id = this.nextId();
+    this.clusters.set(id, { id, cluster, faults: new Map(), snapshots: [], logs: new Map() });
     const { url, port, made, controlPort, ingress, token, ca, kubeconfig, context, volumesDir, time } = cluster;
     return {
       id,
@@ -83,12 +89,17 @@ export function serveClusters({ port, now: syncPort, signal }: ThreadPorts): voi
       volumesDir,
       isTimed: time !== undefined,
     };
-  };
-  const registerFault = ({ faults }: HostedCluster, fault: Fault): string => {
-    faults.set(fault.id, fault);
-    return fault.id;
-  };
-  const operations: Readonly<Record<string, ThreadOperation>> = {
+  }
+}
+
+function registerFault({ faults }: HostedCluster, fault: Fault): string {
+  faults.set(fault.id, fault);
+  return fault.id;
+}
+
+/** Creates the operations on a cluster, by the names that the main thread sends. */
+function createOperations(registry: HostedClusterRegistry): Readonly<Record<string, ThreadOperation>> {
+  return {
     ...Object.fromEntries(
       FORWARDED_METHODS.map((name): [string, ThreadOperation] => [
         name,
@@ -104,23 +115,30 @@ export function serveClusters({ port, now: syncPort, signal }: ThreadPorts): voi
     tunnel: ({ cluster }, host: string, targetPort: number, namespace: string) =>
       clusterDialers.get(cluster)?.(host, targetPort, namespace).then(openTunnel),
     names: ({ cluster: { dnsPort, dnsExtra, grpcPort } }) => ({ dnsPort, dnsExtra, grpcPort }),
-    fork: async ({ cluster }) => registerCluster(await cluster.fork()),
+
+    fork: async ({ cluster }) => registry.register(await cluster.fork()),
     async snapshot({ cluster, snapshots }) {
       const snapshot = await cluster.snapshot();
-      return { id: snapshots.push(snapshot) - 1, revision: snapshot.revision };
+      const id = snapshots.length;
+      snapshots.push(snapshot);
+      return { id, revision: snapshot.revision };
     },
     restore: ({ cluster, snapshots }, id: number) => cluster.restore(snapshots[id]),
+
     fault: (hosted, options) => registerFault(hosted, hosted.cluster.fault(options)),
     nodeFault: async (hosted, options) => registerFault(hosted, await hosted.cluster.fault(options)),
     hits: ({ faults }, id: string) => faults.get(id)?.hits,
     endFault: ({ faults }, id: string) => faults.get(id)?.end(),
     clearRequests: ({ cluster }) => cluster.requests.clear(),
     droppedRequests: ({ cluster }) => cluster.requests.dropped,
+
     time: ({ cluster }) => cluster.time?.now(),
     advance: ({ cluster }, ms: number) => cluster.time?.advance(ms),
     settleTime: ({ cluster }, withinMs?: number) => cluster.time?.settle(withinMs),
+
+    // Following logs: `follow` opens a stream, `line` reads its next line, and `unfollow` closes it.
     follow({ cluster, logs }, object: string, options) {
-      const id = ++lastId;
+      const id = registry.nextId();
       logs.set(id, cluster.logs(object, options)[Symbol.asyncIterator]());
       return id;
     },
@@ -129,66 +147,95 @@ export function serveClusters({ port, now: syncPort, signal }: ThreadPorts): voi
       await logs.get(id)?.return?.();
       logs.delete(id);
     },
+
     async stop({ id, cluster }) {
       await cluster.stop();
-      clusters.delete(id);
+      registry.clusters.delete(id);
     },
   };
+}
 
-  /** Creates a proxy for a function in the main thread, because functions cannot be sent here. */
-  const createCallbackProxy = (callbackId: number) => (object: unknown) =>
-    new Promise<boolean>((resolve, reject) => {
-      const id = ++lastId;
-      pendingCallbacks.set(id, ({ satisfied = false, threw }) =>
-        threw ? reject(new Error("the function threw")) : resolve(satisfied),
-      );
-      port.postMessage({ callbackId, invocationId: id, object: JSON.stringify(object) } satisfies CallbackRequest);
-    });
-  const runOperation = ({ cluster, operation, args }: ThreadCall): unknown => {
+const toReply = (id: number, value: unknown): ThreadReply => ({ id, value: JSON.stringify(value) });
+const toErrorReply = (id: number, error: unknown): ThreadReply => ({ id, error: serializeError(error) });
+
+/** Wakes the main thread if it is blocked in `Atomics.wait` during a synchronous call. */
+function wakeMainThread({ signal }: ThreadPorts): void {
+  Atomics.store(signal, REPLY_READY, 1);
+  Atomics.notify(signal, REPLY_READY);
+}
+
+/** Answers the messages of the main thread. */
+class ThreadCallDispatcher {
+  private readonly registry = new HostedClusterRegistry();
+  private readonly operations = createOperations(this.registry);
+  private readonly pendingCallbacks = new Map<number, (result: CallbackResult) => void>();
+
+  constructor(private readonly ports: ThreadPorts) {}
+
+  onMessage(message: ThreadCall | CallbackResult): void {
+    if (!("operation" in message)) this.completeCallback(message);
+    else if (message.now) this.answerSyncCall(message);
+    else this.answerAsyncCall(message);
+  }
+
+  private answerSyncCall(call: ThreadCall): void {
+    const { now: syncPort } = this.ports;
+    try {
+      syncPort.postMessage(toReply(call.id, this.runOperation(call)));
+    } catch (error) {
+      syncPort.postMessage(toErrorReply(call.id, error));
+    }
+    wakeMainThread(this.ports);
+  }
+
+  private answerAsyncCall(call: ThreadCall): void {
+    const { port } = this.ports;
+    // Run the operation inside a promise, so that a synchronous throw also produces an error reply.
+    new Promise((resolve) => resolve(this.runOperation(call))).then(
+      (value) => port.postMessage(toReply(call.id, value)),
+      (error) => port.postMessage(toErrorReply(call.id, error)),
+    );
+  }
+
+  private runOperation({ cluster: clusterId, operation, args }: ThreadCall): unknown {
     if (operation === "start") {
       const options: LauncherOptions = {
         ...(args[0] as ClusterOptions),
         [LAUNCHER_SETTINGS]: { writesKubeconfig: true },
       };
-      return startCluster(options).then(registerCluster);
+      return startCluster(options).then((cluster) => this.registry.register(cluster));
     }
-    const hosted = clusters.get(cluster);
-    if (!hosted) throw new Error("this cluster has stopped");
-    return operations[operation](
-      hosted,
-      ...args.map((arg) => (isCallbackHandle(arg) ? createCallbackProxy(arg.callbackId) : arg)),
-    );
-  };
-  const toReply = (id: number, value: unknown): ThreadReply => ({ id, value: JSON.stringify(value) });
 
-  port.on("message", (message: ThreadCall | CallbackResult) => {
-    if (!("operation" in message)) {
-      pendingCallbacks.get(message.invocationId)?.(message);
-      pendingCallbacks.delete(message.invocationId);
-      return;
-    }
-    const { id } = message;
-    // A synchronous call: the main thread is blocked in `Atomics.wait`, so post the reply and then wake it.
-    if (message.now) {
-      try {
-        syncPort.postMessage(toReply(id, runOperation(message)));
-      } catch (error) {
-        syncPort.postMessage({ id, error: serializeError(error) } satisfies ThreadReply);
-      }
-      Atomics.store(signal, REPLY_READY, 1);
-      Atomics.notify(signal, REPLY_READY);
-      return;
-    }
-    // Run the operation inside a promise, so that a synchronous throw also produces an error reply.
-    new Promise((resolve) => resolve(runOperation(message))).then(
-      (value) => port.postMessage(toReply(id, value)),
-      (error) => port.postMessage({ id, error: serializeError(error) } satisfies ThreadReply),
-    );
-  });
-  // Wake the main thread if it is blocked in a synchronous call.
+    const hosted = this.registry.clusters.get(clusterId);
+    if (!hosted) throw new Error("this cluster has stopped");
+    const localArgs = args.map((arg) => (isCallbackHandle(arg) ? this.createCallbackProxy(arg.callbackId) : arg));
+    return this.operations[operation](hosted, ...localArgs);
+  }
+
+  /** Creates a proxy for a function in the main thread, because functions cannot be sent between threads. */
+  private createCallbackProxy(callbackId: number): (object: unknown) => Promise<boolean> {
+    return (object) =>
+      new Promise((resolve, reject) => {
+        const invocationId = this.registry.nextId();
+        this.pendingCallbacks.set(invocationId, ({ satisfied = false, threw }) =>
+          threw ? reject(new Error("the function threw")) : resolve(satisfied),
+        );
+        const request: CallbackRequest = { callbackId, invocationId, object: JSON.stringify(object) };
+        this.ports.port.postMessage(request);
+      });
+  }
+
+  private completeCallback(result: CallbackResult): void {
+    this.pendingCallbacks.get(result.invocationId)?.(result);
+    this.pendingCallbacks.delete(result.invocationId);
+  }
+}
+
+export function serveClusters(ports: ThreadPorts): void {
+  const dispatcher = new ThreadCallDispatcher(ports);
+  ports.port.on("message", (message: ThreadCall | CallbackResult) => dispatcher.onMessage(message));
   process.once("exit", () => {
-    Atomics.store(signal, ENDED, 1);
-    Atomics.store(signal, REPLY_READY, 1);
-    Atomics.notify(signal, REPLY_READY);
+    Atomics.store(ports.signal, ENDED, 1);
+    wakeMainThread(ports);
   });
 }

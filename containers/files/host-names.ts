@@ -38,17 +38,20 @@ export class HostNames {
   /** Looks up a file name in a host folder by exact match, ignoring aliases such as another case. */
   lookUp(folder: string, name: string): HostEntry {
     const hostPath = join(folder, name);
-    // A name that looks like an escaped name must itself be escaped.
-    const canUseOriginalName = this.isAllowedOnHost(name) && unescapeName(name) === name;
+    const canUseOriginalName = this.canUseOriginalName(name);
     const stats = canUseOriginalName ? this.host.lstat(hostPath) : undefined;
     if (stats && this.isListed(hostPath)) return { hostPath, stats };
+
     const escaped = this.lookUpEscaped(folder, name);
     if (escaped.stats) return escaped;
     // The host found a file, but the cached listing does not have this exact name. List the folder again in case the
     // cache is stale. If the name is still absent, it is an alias of another file and must be escaped.
     if (stats) return this.isInFreshListing(hostPath) ? { hostPath, stats } : escaped;
+
     // The file does not exist. It would be created under its original name, unless the host might change that name.
-    return canUseOriginalName && (isPortableName(name) || !this.rules.changesNames) ? { hostPath } : escaped;
+    if (!canUseOriginalName) return escaped;
+    const mayBeChanged = !isPortableName(name) && this.rules.changesNames;
+    return mayBeChanged ? escaped : { hostPath };
   }
 
   /** Maps a pod's path, relative to `folder`, to a host path. The file need not exist, and links are not followed. */
@@ -57,9 +60,7 @@ export class HostNames {
     let isFolder = true;
     for (const name of podPath.split("/").filter((segment) => segment !== "")) {
       const child: HostEntry | undefined = isFolder ? this.tryLookUp(hostPath, name) : undefined;
-      hostPath =
-        child?.hostPath ??
-        join(hostPath, this.isAllowedOnHost(name) && unescapeName(name) === name ? name : escapeName(name));
+      hostPath = child?.hostPath ?? join(hostPath, this.canUseOriginalName(name) ? name : escapeName(name));
       isFolder = child?.stats?.isDirectory() === true;
     }
     return hostPath;
@@ -68,18 +69,18 @@ export class HostNames {
   /** Lists a host folder, using the unescaped names that pods see. */
   list(folder: string): readonly string[] {
     const names = readdirSync(folder, { withFileTypes: true })
-      .filter(
-        (entry) =>
-          (entry.isFile() || entry.isDirectory() || entry.isSymbolicLink()) && this.isAllowedOnHost(entry.name),
-      )
+      .filter((entry) => entry.isFile() || entry.isDirectory() || entry.isSymbolicLink())
+      .filter((entry) => this.isAllowedOnHost(entry.name))
       .map((entry) => unescapeName(entry.name));
     return [...new Set(names)];
   }
 
+  /** Updates the cached listing after a file was created. */
   markAdded(hostPath: string): void {
     this.listings.get(dirname(hostPath))?.add(basename(hostPath));
   }
 
+  /** Updates the cached listing after a file was removed. */
   markRemoved(hostPath: string): void {
     this.listings.get(dirname(hostPath))?.delete(basename(hostPath));
   }
@@ -96,6 +97,11 @@ export class HostNames {
 
   private isAllowedOnHost(name: string): boolean {
     return !this.host.isWindows || isWindowsName(name);
+  }
+
+  private canUseOriginalName(name: string): boolean {
+    // A name that looks like an escaped name must itself be escaped.
+    return this.isAllowedOnHost(name) && unescapeName(name) === name;
   }
 
   private tryLookUp(folder: string, name: string): HostEntry | undefined {
@@ -128,6 +134,7 @@ export class HostNames {
     return this.listings.get(dirname(hostPath))?.has(basename(hostPath)) ?? this.isInFreshListing(hostPath);
   }
 
+  /** Like `isListed`, but reads the folder again and caches the new listing. */
   private isInFreshListing(hostPath: string): boolean {
     const names = new Set(readdirSync(dirname(hostPath)));
     this.listings.set(dirname(hostPath), names);

@@ -13,6 +13,7 @@ let lastInode = 0;
 export const newInode = (): number => ++lastInode;
 
 const MAX_GROWTH_BYTES = 16 * 1024 * 1024;
+const ROOT_OWNER = { uid: 0, gid: 0 };
 
 /** State shared by the nodes of one file system. */
 interface MemoryFsState {
@@ -23,15 +24,16 @@ interface MemoryFsState {
 abstract class MemoryNode {
   protected modified: number;
   private readonly inode = newInode();
+  /** The number of hard links. */
   links = 1;
 
   constructor(
-    readonly space: MemoryFsState,
+    readonly fileSystem: MemoryFsState,
     protected mode: number,
     protected uid: number,
     protected gid: number,
   ) {
-    this.modified = space.now();
+    this.modified = fileSystem.now();
   }
 
   protected metadata() {
@@ -53,7 +55,7 @@ abstract class MemoryNode {
   }
 
   touch(): void {
-    this.modified = this.space.now();
+    this.modified = this.fileSystem.now();
   }
 }
 
@@ -66,12 +68,12 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   private openCount = 0;
 
   constructor(
-    space: MemoryFsState,
+    fileSystem: MemoryFsState,
     mode: number,
     owner: FileOwner,
     private readonly entry?: FileEntry,
   ) {
-    super(space, mode, owner.uid, owner.gid);
+    super(fileSystem, mode, owner.uid, owner.gid);
     const { content = "" } = entry ?? {};
     this.bytes = typeof content === "string" ? Buffer.from(content) : content;
     this.size = this.bytes.length;
@@ -86,6 +88,7 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
     return this.bytes.slice(position, Math.min(position + length, this.size));
   }
 
+  /** Writes the bytes, and returns the position after them. */
   write(position: number | "end", bytes: Uint8Array): number {
     const from = position === "end" ? this.size : position;
     const to = from + bytes.length;
@@ -114,23 +117,30 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   /** Releases the file's space once it is unlinked and no process has it open. */
   freeIfUnused(): void {
     if (!this.isCopiedUp || this.links > 0 || this.openCount > 0) return;
-    this.space.quota.reserve(-this.size);
+    this.fileSystem.quota.reserve(-this.size);
     this.size = 0;
   }
 
   /** Resizes the file to `size`. The first call copies the contents, so that the image is not modified. */
   private ensureWritable(size: number): void {
-    this.space.quota.reserve(size - (this.isCopiedUp ? this.size : 0));
-    const shouldShrink = size < this.bytes.length / 4;
-    if (!this.isCopiedUp || size > this.bytes.length || shouldShrink) {
-      // A growing file gets a buffer of twice its current size, but at most MAX_GROWTH_BYTES extra.
-      const grownCapacity = Math.max(size, Math.min(2 * this.size, this.size + MAX_GROWTH_BYTES));
-      const resized = new Uint8Array(size > this.size ? grownCapacity : size);
-      resized.set(this.bytes.subarray(0, Math.min(this.size, size)));
-      this.bytes = resized;
-      this.isCopiedUp = true;
-    } else if (size < this.size) this.bytes.fill(0, size, this.size);
+    const reservedBytes = this.isCopiedUp ? this.size : 0;
+    this.fileSystem.quota.reserve(size - reservedBytes);
+
+    const capacity = this.bytes.length;
+    const isMostlyUnused = size < capacity / 4;
+    if (!this.isCopiedUp || size > capacity || isMostlyUnused) this.reallocate(size);
+    else if (size < this.size) this.bytes.fill(0, size, this.size);
     this.size = size;
+  }
+
+  /** Copies the contents into a new buffer with room for `size` bytes. */
+  private reallocate(size: number): void {
+    // A growing file gets a buffer of twice its current size, but at most MAX_GROWTH_BYTES extra.
+    const grownCapacity = Math.max(size, Math.min(2 * this.size, this.size + MAX_GROWTH_BYTES));
+    const resized = new Uint8Array(size > this.size ? grownCapacity : size);
+    resized.set(this.bytes.subarray(0, Math.min(this.size, size)));
+    this.bytes = resized;
+    this.isCopiedUp = true;
   }
 }
 
@@ -138,10 +148,10 @@ class MemoryDevice extends MemoryNode implements FileNode {
   readonly kind = "file";
 
   constructor(
-    space: MemoryFsState,
+    fileSystem: MemoryFsState,
     private readonly entry: DeviceEntry,
   ) {
-    super(space, 0o666, 0, 0);
+    super(fileSystem, 0o666, ROOT_OWNER.uid, ROOT_OWNER.gid);
   }
 
   stat(): Stat {
@@ -181,11 +191,11 @@ class MemoryLink extends MemoryNode implements LinkNode {
   readonly kind = "link";
 
   constructor(
-    space: MemoryFsState,
+    fileSystem: MemoryFsState,
     readonly target: string,
     owner: FileOwner,
   ) {
-    super(space, 0o777, owner.uid, owner.gid);
+    super(fileSystem, 0o777, owner.uid, owner.gid);
   }
 
   stat(): Stat {
@@ -194,7 +204,6 @@ class MemoryLink extends MemoryNode implements LinkNode {
 }
 
 type MemoryEntry = MemoryFile | MemoryDevice | MemoryPipe | MemoryLink | MemoryFolder;
-const ROOT_OWNER = { uid: 0, gid: 0 };
 
 class MemoryFolder extends MemoryNode implements FolderNode {
   readonly kind = "directory";
@@ -202,12 +211,12 @@ class MemoryFolder extends MemoryNode implements FolderNode {
   private readonly upperLayer = new Map<string, MemoryEntry | undefined>();
 
   constructor(
-    space: MemoryFsState,
+    fileSystem: MemoryFsState,
     mode: number,
     owner: FileOwner,
     private readonly lowerLayer: Readonly<Record<string, LayerEntry>> = {},
   ) {
-    super(space, mode, owner.uid, owner.gid);
+    super(fileSystem, mode, owner.uid, owner.gid);
   }
 
   stat(): Stat {
@@ -217,7 +226,7 @@ class MemoryFolder extends MemoryNode implements FolderNode {
   child(name: string): MemoryEntry | undefined {
     if (this.upperLayer.has(name)) return this.upperLayer.get(name);
     if (!this.isInLowerLayer(name)) return undefined;
-    const node = nodeFromLayer(this.lowerLayer[name], this.space);
+    const node = nodeFromLayer(this.lowerLayer[name], this.fileSystem);
     this.upperLayer.set(name, node);
     return node;
   }
@@ -232,19 +241,19 @@ class MemoryFolder extends MemoryNode implements FolderNode {
   }
 
   makeFile(name: string, mode: number, owner: FileOwner): FileNode {
-    return this.addEntry(name, new MemoryFile(this.space, mode, owner));
+    return this.addEntry(name, new MemoryFile(this.fileSystem, mode, owner));
   }
 
   makeFolder(name: string, mode: number, owner: FileOwner): FolderNode {
-    return this.addEntry(name, new MemoryFolder(this.space, mode, owner));
+    return this.addEntry(name, new MemoryFolder(this.fileSystem, mode, owner));
   }
 
   makeLink(name: string, target: string, owner: FileOwner): void {
-    this.addEntry(name, new MemoryLink(this.space, target, owner));
+    this.addEntry(name, new MemoryLink(this.fileSystem, target, owner));
   }
 
   makePipe(name: string, mode: number, { uid, gid }: FileOwner): void {
-    this.addEntry(name, new MemoryPipe(this.space, mode, uid, gid));
+    this.addEntry(name, new MemoryPipe(this.fileSystem, mode, uid, gid));
   }
 
   addHardLink(name: string, file: FileNode): void {
@@ -275,24 +284,29 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 
   /** Removes a directory entry. Only entries that are not in the image count against the quota's limit on entries. */
   private removeEntry(name: string): void {
-    if (this.isInLowerLayer(name)) this.upperLayer.set(name, undefined);
-    else if (this.upperLayer.delete(name)) this.space.quota.reserve(0, -1);
+    if (this.isInLowerLayer(name)) {
+      this.upperLayer.set(name, undefined);
+    } else if (this.upperLayer.has(name)) {
+      this.upperLayer.delete(name);
+      this.fileSystem.quota.reserve(0, -1);
+    }
     this.touch();
   }
 
   private addEntry<T extends MemoryEntry>(name: string, node: T): T {
-    if (!this.isInLowerLayer(name) && !this.upperLayer.has(name)) this.space.quota.reserve(0, 1);
+    if (!this.isInLowerLayer(name) && !this.upperLayer.has(name)) this.fileSystem.quota.reserve(0, 1);
     this.upperLayer.set(name, node);
     this.touch();
     return node;
   }
 }
 
-function nodeFromLayer(entry: LayerEntry, space: MemoryFsState): MemoryEntry {
-  if (entry.kind === "link") return new MemoryLink(space, entry.target, ROOT_OWNER);
-  if (entry.kind === "device") return new MemoryDevice(space, entry);
-  if (entry.kind === "file") return new MemoryFile(space, entry.mode, entry, entry);
-  return new MemoryFolder(space, entry.mode, entry, entry.entries);
+function nodeFromLayer(entry: LayerEntry, fileSystem: MemoryFsState): MemoryEntry {
+  if (entry.kind === "link") return new MemoryLink(fileSystem, entry.target, ROOT_OWNER);
+  if (entry.kind === "device") return new MemoryDevice(fileSystem, entry);
+  const owner: FileOwner = entry;
+  if (entry.kind === "file") return new MemoryFile(fileSystem, entry.mode, owner, entry);
+  return new MemoryFolder(fileSystem, entry.mode, owner, entry.entries);
 }
 
 interface MemoryOptions {
@@ -315,11 +329,11 @@ export function memoryVolume({
   type = "tmpfs",
   now,
 }: MemoryOptions): ContainerVolume & { readonly root: FolderNode } {
-  const space = { quota: new FileQuota({ bytes: size }, quota), now };
+  const fileSystem = { quota: new FileQuota({ bytes: size }, quota), now };
   return {
-    root: nodeFromLayer(layer, space) as MemoryFolder,
+    root: nodeFromLayer(layer, fileSystem) as MemoryFolder,
     device,
     type,
-    space: () => ({ size, used: space.quota.bytes }),
+    space: () => ({ size, used: fileSystem.quota.bytes }),
   };
 }

@@ -24,6 +24,10 @@ interface OwnerRecord {
 }
 type OwnerRecords = Map<string, OwnerRecord>;
 
+/** A journal shorter than this is never compacted. */
+const MIN_COMPACTION_LENGTH = 65_536;
+
+const isAtOrBelow = (path: string, ancestor: string): boolean => path === ancestor || path.startsWith(`${ancestor}/`);
 const isNumber = (value: unknown): value is number => Number.isSafeInteger(value);
 const formatLine = (...parts: readonly (string | number)[]): string => `${JSON.stringify(parts)}\n`;
 const formatSetLine = (path: string, { uid, gid, mode }: Ownership): string => formatLine(path, uid, gid, mode);
@@ -40,7 +44,7 @@ export class Owners {
   private cachedRecords: OwnerRecords | undefined;
   private journalLength = 0;
   /** The journal is compacted when it reaches this length. */
-  private compactAt = 65_536;
+  private compactAt = MIN_COMPACTION_LENGTH;
 
   constructor(private readonly journal: LineJournal) {}
 
@@ -72,9 +76,7 @@ export class Owners {
 
   /** Moves a path's records to a new path, replacing any record there. */
   move(from: string, to: string): void {
-    const hasRecords = [...this.loadRecords().keys()].some(
-      (path) => path === from || path === to || path.startsWith(`${from}/`),
-    );
+    const hasRecords = [...this.loadRecords().keys()].some((path) => path === to || isAtOrBelow(path, from));
     if (hasRecords) this.append(formatLine(from, to), (records) => renameRecords(records, from, to));
   }
 
@@ -90,11 +92,14 @@ export class Owners {
     this.journal.append(text);
     change(this.loadRecords());
     this.journalLength += text.length;
-    if (this.journalLength < this.compactAt) return;
+    if (this.journalLength >= this.compactAt) this.compact();
+  }
+
+  private compact(): void {
     const compacted = serializeRecords(this.loadRecords());
     this.journal.replace(compacted);
     this.journalLength = compacted.length;
-    this.compactAt = 2 * compacted.length + 65_536;
+    this.compactAt = 2 * compacted.length + MIN_COMPACTION_LENGTH;
   }
 
   private loadRecords(): OwnerRecords {
@@ -106,16 +111,20 @@ export class Owners {
   }
 }
 
+/** Writes each record under its first path, and its other paths as hard links. */
 function serializeRecords(records: OwnerRecords): string {
   const firstPaths = new Map<OwnerRecord, string>();
-  return [...records]
-    .map(([path, entry]) => {
-      const otherPath = firstPaths.get(entry);
-      if (otherPath !== undefined) return formatLinkLine(otherPath, path);
-      firstPaths.set(entry, path);
-      return formatSetLine(path, entry.ownership);
-    })
-    .join("");
+  const lines: string[] = [];
+  for (const [path, record] of records) {
+    const firstPath = firstPaths.get(record);
+    if (firstPath === undefined) {
+      firstPaths.set(record, path);
+      lines.push(formatSetLine(path, record.ownership));
+    } else {
+      lines.push(formatLinkLine(firstPath, path));
+    }
+  }
+  return lines.join("");
 }
 
 function setRecord(records: OwnerRecords, path: string, ownership: Ownership): void {
@@ -134,7 +143,7 @@ function linkRecord(records: OwnerRecords, path: string, otherPath: string): voi
 function renameRecords(records: OwnerRecords, from: string, to: string): void {
   records.delete(to);
   for (const [path, entry] of [...records]) {
-    if (path !== from && !path.startsWith(`${from}/`)) continue;
+    if (!isAtOrBelow(path, from)) continue;
     records.delete(path);
     records.set(to + path.slice(from.length), entry);
   }
@@ -145,6 +154,7 @@ function replayJournal(text: string): OwnerRecords {
   for (const entry of text.split("\n")) {
     const [path, ...fields] = parseLine(entry);
     if (typeof path !== "string") continue;
+    // The types of the fields tell which of the four kinds of line this is. See `Owners`.
     const [otherPath, operation] = fields;
     const [uid, gid, mode] = fields;
     if (typeof otherPath === "string" && operation === "join") linkRecord(records, path, otherPath);

@@ -11,6 +11,9 @@ import { KERNEL_RELEASE, sysctlFolder } from "./sysctl.js";
 const TICKS_PER_SECOND = 100;
 const KIB = 1024;
 const CPUS = 4;
+/** `/proc/PID/fd` lists only descriptors below this number. */
+const MAX_LISTED_DESCRIPTORS = 256;
+const SECCOMP_MODE = { disabled: 0, filter: 2 };
 
 export interface ProcContext {
   readonly machine: ContainerMachine;
@@ -38,13 +41,11 @@ const formatFields = (all: Readonly<Record<string, string | number>>): string =>
 const commandName = ({ args }: ProcessInfo): string => (args[0] ?? "").replace(/.*\//, "").slice(0, 15);
 const nulTerminated = (words: Iterable<string>): string => [...words].map((word) => `${word}\0`).join("");
 
-const mountLines = (mounts: readonly MountInfo[]): string =>
-  joinLines(
-    mounts.map(
-      ({ path, device, type, readOnly }) =>
-        `${device} ${path.replace(/[ \t\n\\]/g, escapeOctal)} ${type} ${readOnly ? "ro" : "rw"},relatime 0 0`,
-    ),
-  );
+function formatMount({ path, device, type, readOnly }: MountInfo): string {
+  const escapedPath = path.replace(/[ \t\n\\]/g, escapeOctal);
+  return `${device} ${escapedPath} ${type} ${readOnly ? "ro" : "rw"},relatime 0 0`;
+}
+
 const escapeOctal = (char: string): string => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`;
 
 function formatStatus(info: ProcessInfo, { machine, hasSeccompFilter, noNewPrivileges }: ProcContext): string {
@@ -75,7 +76,7 @@ function formatStatus(info: ProcessInfo, { machine, hasSeccompFilter, noNewPrivi
     NoNewPrivs: noNewPrivileges ? 1 : 0,
     Cpus_allowed: ((1 << CPUS) - 1).toString(16),
     Cpus_allowed_list: `0-${CPUS - 1}`,
-    Seccomp: hasSeccompFilter ? 2 : 0,
+    Seccomp: hasSeccompFilter ? SECCOMP_MODE.filter : SECCOMP_MODE.disabled,
   });
 }
 
@@ -95,18 +96,20 @@ function formatStat(info: ProcessInfo, bootedAt: number): string {
 }
 
 function descriptorLinks({ machine }: ProcContext, pid: number): FolderContents {
-  const links: [string, ReturnType<typeof generatedLink>][] = [];
-  for (let fd = 0; fd < 256; fd++) {
+  const links: Record<string, ReturnType<typeof generatedLink>> = {};
+  for (let fd = 0; fd < MAX_LISTED_DESCRIPTORS; fd++) {
     const stream = machine.descriptor(pid, fd);
-    if (stream) links.push([`${fd}`, generatedLink(stream.terminal ? "/dev/pts/0" : `pipe:[${pid * 1000 + fd}]`)]);
+    if (!stream) continue;
+    const pipeInode = pid * 1000 + fd;
+    links[fd] = generatedLink(stream.terminal ? "/dev/pts/0" : `pipe:[${pipeInode}]`);
   }
-  return Object.fromEntries(links);
+  return links;
 }
 
 function processFolder(context: ProcContext, info: ProcessInfo): FolderNode {
   const { args, env, folder, pid, user } = info;
   const { uid } = user;
-  const mounts = generatedFile(() => mountLines(context.mounts()));
+  const mounts = generatedFile(() => joinLines(context.mounts().map(formatMount)));
   const [command = ""] = args;
   return generatedFolder(
     () => ({
@@ -168,6 +171,7 @@ function procEntries(context: ProcContext): FolderContents {
     loadavg: generatedFile(() => `0.00 0.00 0.00 1/${processes.length} ${processes.at(-1)?.pid ?? 0}\n`),
     meminfo: generatedFile(() => formatMeminfo(memory)),
     mounts: generatedLink("self/mounts"),
+    // The target depends on the process that follows the link.
     self: generatedLink("", (pid) => `${pid}`),
     sys: sysctlFolder({ hostname: machine.hostname, sysctls: context.sysctls, isPrivileged: context.isPrivileged }),
     uptime: generatedFile(() => `${uptimeSeconds()} ${uptimeSeconds()}\n`),

@@ -16,6 +16,7 @@ import {
   hasAnnotation,
   keyOf,
   NODES,
+  type PersistentVolume,
   type PersistentVolumeClaim,
   PODS,
   type Pod,
@@ -33,8 +34,12 @@ import type { VolumeChoice } from "./volumes.js";
 const VOLUME_TIMEOUT = { ms: 600_000, message: "binding volumes: context deadline exceeded" };
 
 interface BindingWaiter {
+  /** Evaluates the condition that the binding is waiting for, and ends the wait if it is met or has failed. */
   check(): void;
 }
+
+const isBindCompleted = (claim: PersistentVolumeClaim): boolean =>
+  !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
 
 export class BindingCycle {
   private readonly volumeWriter: VolumeWriter;
@@ -101,6 +106,7 @@ export class BindingCycle {
         throw new Error(`running PreBind plugin "DynamicResources": ${errorMessage(error)}`, { cause: error });
       }
     }
+
     const { namespace = "", name = "", uid } = pod.metadata;
     try {
       const binding: Binding = {
@@ -140,9 +146,10 @@ export class BindingCycle {
     const { namespace = "", name: podName = "", uid = "" } = pod.metadata;
     const { informers } = this.ctx;
     const claimOf = (name: string) => informers.informer<ResourceClaim>(RESOURCE_CLAIMS).get(namespace, name);
-    const pendingClaimNames = claimNames.filter((name) =>
-      hasBindingConditions(claimOf(name) ?? { metadata: {}, spec: {} }),
-    );
+    const pendingClaimNames = claimNames.filter((name) => {
+      const claim = claimOf(name);
+      return claim !== undefined && hasBindingConditions(claim);
+    });
     if (pendingClaimNames.length === 0) return;
     this.events(
       pod,
@@ -151,6 +158,7 @@ export class BindingCycle {
       "Scheduling",
       `waiting for binding conditions for device on node ${node}`,
     );
+
     const areReady = (): boolean => {
       if (informers.informer(PODS).get(namespace, podName)?.metadata.uid !== uid)
         throw new Error(`pod "${podName}" not found`);
@@ -180,55 +188,66 @@ export class BindingCycle {
               metadata: { ...latest.metadata, annotations: { ...latest.metadata.annotations, [SELECTED_NODE]: node } },
             },
       );
-    const claimKeys = [...choice.bindings.map((b) => keyOf(b.claim)), ...choice.provisions.map(keyOf)];
+    const claimKeys = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
     await this.waitUntil(pod.metadata.uid ?? "", claimKeys, () => this.areClaimsBound(pod, node, choice));
   }
 
   /** Whether all claims in `choice` are bound. Throws if the binding can no longer succeed. */
   private areClaimsBound(pod: Pod, node: string, choice: VolumeChoice): boolean {
-    const { informers } = this.ctx;
-    const claims = informers.informer(CLAIMS);
-    const volumes = informers.informer(VOLUMES);
     const { namespace = "", name = "", uid } = pod.metadata;
-    if (informers.informer(PODS).get(namespace, name)?.metadata.uid !== uid)
+    if (this.ctx.informers.informer(PODS).get(namespace, name)?.metadata.uid !== uid)
       throw new Error(`binding volumes: pod does not exist any more: pod "${name}" not found`);
-    const isBound = (claim: PersistentVolumeClaim): boolean =>
-      !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
-    let areAllBound = true;
-    for (const { claim, volume } of choice.bindings) {
-      const latest = volumes.get("", volume.metadata.name ?? "");
-      if (!latest)
-        throw new Error(
-          `binding volumes: failed to check binding: could not find v1.PersistentVolume "${volume.metadata.name}"`,
-        );
-      if (!latest.spec.claimRef?.uid)
-        throw new Error(`binding volumes: ClaimRef got reset for pv "${volume.metadata.name}"`);
-      const current = claims.get(namespace, claim.metadata.name ?? "");
-      if (!current)
-        throw new Error(
-          `binding volumes: failed to check binding: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
-        );
-      if (!isBound(current)) areAllBound = false;
-    }
-    for (const claim of choice.provisions) {
-      const current = claims.get(namespace, claim.metadata.name ?? "");
-      if (!current)
-        throw new Error(
-          `binding volumes: failed to check provisioning pvc: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
-        );
-      if (!current.metadata.annotations)
-        throw new Error(`binding volumes: selectedNode annotation reset for PVC "${claim.metadata.name}"`);
-      if (annotation(current, SELECTED_NODE) !== node)
-        throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
-      // Recheck node affinity, because a cloned volume inherits the topology of its source.
-      const provisioned = current.spec.volumeName ? volumes.get("", current.spec.volumeName) : undefined;
-      if (provisioned && !volumeFitsNode(provisioned, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
-        throw new Error(
-          `binding volumes: pv "${provisioned.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
-        );
-      if (!isBound(current)) areAllBound = false;
-    }
-    return areAllBound;
+    const currentClaims = [
+      ...choice.bindings.map(({ claim, volume }) => this.verifyVolumeBinding(namespace, claim, volume)),
+      ...choice.provisions.map((claim) => this.verifyProvisioning(namespace, claim, node)),
+    ];
+    return currentClaims.every(isBindCompleted);
+  }
+
+  /** Throws if the claim can no longer be bound to the existing volume. Otherwise returns the current claim. */
+  private verifyVolumeBinding(
+    namespace: string,
+    claim: PersistentVolumeClaim,
+    volume: PersistentVolume,
+  ): PersistentVolumeClaim {
+    const { informers } = this.ctx;
+    const currentVolume = informers.informer(VOLUMES).get("", volume.metadata.name ?? "");
+    if (!currentVolume)
+      throw new Error(
+        `binding volumes: failed to check binding: could not find v1.PersistentVolume "${volume.metadata.name}"`,
+      );
+    if (!currentVolume.spec.claimRef?.uid)
+      throw new Error(`binding volumes: ClaimRef got reset for pv "${volume.metadata.name}"`);
+
+    const currentClaim = informers.informer(CLAIMS).get(namespace, claim.metadata.name ?? "");
+    if (!currentClaim)
+      throw new Error(
+        `binding volumes: failed to check binding: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
+      );
+    return currentClaim;
+  }
+
+  /** Throws if the claim can no longer get a new volume on the node. Otherwise returns the current claim. */
+  private verifyProvisioning(namespace: string, claim: PersistentVolumeClaim, node: string): PersistentVolumeClaim {
+    const { informers } = this.ctx;
+    const current = informers.informer(CLAIMS).get(namespace, claim.metadata.name ?? "");
+    if (!current)
+      throw new Error(
+        `binding volumes: failed to check provisioning pvc: could not find v1.PersistentVolumeClaim "${keyOf(claim)}"`,
+      );
+    if (!current.metadata.annotations)
+      throw new Error(`binding volumes: selectedNode annotation reset for PVC "${claim.metadata.name}"`);
+    if (annotation(current, SELECTED_NODE) !== node)
+      throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
+
+    // Recheck node affinity, because a cloned volume inherits the topology of its source.
+    const { volumeName } = current.spec;
+    const provisioned = volumeName ? informers.informer(VOLUMES).get("", volumeName) : undefined;
+    if (provisioned && !volumeFitsNode(provisioned, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
+      throw new Error(
+        `binding volumes: pv "${provisioned.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
+      );
+    return current;
   }
 
   /**
@@ -251,11 +270,7 @@ export class BindingCycle {
         clock.clearTimeout(timer);
         this.timers.delete(timer);
         this.cancelByPodUid.delete(uid);
-        for (const key of claimKeys) {
-          const claimWaiters = this.waiters.get(key);
-          claimWaiters?.delete(waiter);
-          if (claimWaiters?.size === 0) this.waiters.delete(key);
-        }
+        this.removeWaiter(waiter, claimKeys);
         // Balances the `activity.end()` below.
         activity.begin();
         finish();
@@ -269,11 +284,8 @@ export class BindingCycle {
           }
         },
       };
-      for (const key of claimKeys) {
-        const claimWaiters = this.waiters.get(key) ?? new Set();
-        claimWaiters.add(waiter);
-        this.waiters.set(key, claimWaiters);
-      }
+
+      this.addWaiter(waiter, claimKeys);
       this.cancelByPodUid.set(uid, (error) => endWait(() => reject(error)));
       timer = clock.setTimeout(() => endWait(() => reject(new Error(timeout.message))), timeout.ms);
       this.timers.add(timer);
@@ -281,5 +293,21 @@ export class BindingCycle {
       activity.end();
       waiter.check();
     });
+  }
+
+  private addWaiter(waiter: BindingWaiter, claimKeys: readonly string[]): void {
+    for (const key of claimKeys) {
+      const claimWaiters = this.waiters.get(key) ?? new Set();
+      claimWaiters.add(waiter);
+      this.waiters.set(key, claimWaiters);
+    }
+  }
+
+  private removeWaiter(waiter: BindingWaiter, claimKeys: readonly string[]): void {
+    for (const key of claimKeys) {
+      const claimWaiters = this.waiters.get(key);
+      claimWaiters?.delete(waiter);
+      if (claimWaiters?.size === 0) this.waiters.delete(key);
+    }
   }
 }

@@ -3,7 +3,7 @@
  * pkg/scheduler/framework/plugins/dynamicresources.
  */
 import type { ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
-import type { AllocationResult } from "../../api/kinds/schema/api/resource.v1.js";
+import type { AllocationResult, DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
 import { nodeSelectorMatches, type SelectableNode } from "../../client/helpers/nodes.js";
 import { isClaimForPod, type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
 import type { Pod } from "../volume/api.js";
@@ -39,6 +39,7 @@ export interface ClaimChoice {
 export interface DeviceDemand {
   readonly info: PodInfo;
   readonly devices: DeviceClaims;
+  /** The pod's extended resources that devices provide, if any. */
   readonly extended: ExtendedState | undefined;
   readonly budget: SearchBudget;
 }
@@ -54,10 +55,24 @@ export function deviceClaims(pod: Pod, listers: Pick<DeviceListers, "claim">): D
     if (reference === "unneeded") continue;
     if (reference === "missing") return undefined;
     const claim = listers.claim(pod.metadata.namespace ?? "", reference.name);
-    if (!claim || claim.metadata.deletionTimestamp || (reference.own && !isClaimForPod(pod, claim))) return undefined;
+    if (!claim || claim.metadata.deletionTimestamp) return undefined;
+    if (reference.own && !isClaimForPod(pod, claim)) return undefined;
     if (!claims.includes(claim)) claims.push(claim);
   }
   return claims;
+}
+
+/** Lists the DeviceClass of an exact request, or that of each of its `firstAvailable` alternatives. */
+function requestedClasses({
+  name,
+  exactly,
+  firstAvailable = [],
+}: DeviceRequest): { requestName: string; className: string }[] {
+  if (exactly) return [{ requestName: name, className: exactly.deviceClassName }];
+  return firstAvailable.map((alternative) => ({
+    requestName: `${name}/${alternative.name}`,
+    className: alternative.deviceClassName,
+  }));
 }
 
 /**
@@ -68,13 +83,9 @@ export function findClaimProblem(claims: DeviceClaims, listers: DeviceListers): 
   for (const claim of claims) {
     if (claim.status?.allocation) continue;
     if (listers.isPending(claim)) return `resource claim ${nameOfClaim(claim)} is in the process of being allocated`;
-    for (const { name, exactly, firstAvailable = [] } of claim.spec.devices?.requests ?? []) {
-      const requestedClasses = exactly
-        ? [[name, exactly.deviceClassName]]
-        : firstAvailable.map((request) => [`${name}/${request.name}`, request.deviceClassName]);
-      for (const [request, className] of requestedClasses)
-        if (!listers.classes(className)) return `request ${request}: device class ${className} does not exist`;
-    }
+    const requests = claim.spec.devices?.requests ?? [];
+    const missing = requests.flatMap(requestedClasses).find(({ className }) => !listers.classes(className));
+    if (missing) return `request ${missing.requestName}: device class ${missing.className} does not exist`;
   }
   return undefined;
 }
@@ -94,11 +105,13 @@ export function chooseDevices(
   if (extended?.stale) return "cannot schedule extended resource claim";
   const newClaim = extended && buildExtendedClaim(info.pod, extended, node);
   const claims = newClaim ? [...devices, newClaim.claim] : devices;
+
   const unallocated = claims.filter((claim) => !claim.status?.allocation);
   const allocations = unallocated.length > 0 ? allocateDevices(unallocated, node, listers, budget) : [];
   if (typeof allocations === "string") return allocations;
   if (claims.some((claim) => isUnavailable(claim, node, listers.now())))
     return "resourceclaim not available on the node";
+
   return claims.map((claim) => ({
     claim,
     ...(claim.status?.allocation ? {} : { allocation: allocations[unallocated.indexOf(claim)] }),
@@ -127,6 +140,7 @@ export function claimToFree(
   return undefined;
 }
 
+/** The maximum number of `firstAvailable` alternatives in a request, and the score of the first one. */
 const MAX_SUBREQUESTS = 8;
 
 /** Scores device choices, favouring earlier `firstAvailable` alternatives. Source: computeScore. */
@@ -134,9 +148,11 @@ export function scoreDevices(choices: readonly ClaimChoice[]): number {
   let score = 0;
   for (const { claim, allocation = claim.status?.allocation } of choices) {
     const chosen = new Set(allocation?.devices?.results?.map(({ request }) => request));
-    for (const { name, firstAvailable = [] } of claim.spec.devices?.requests ?? [])
-      for (const [i, alternative] of firstAvailable.entries())
-        if (chosen.has(`${name}/${alternative.name}`)) score += MAX_SUBREQUESTS - i;
+    for (const { name, firstAvailable = [] } of claim.spec.devices?.requests ?? []) {
+      for (const [rank, alternative] of firstAvailable.entries()) {
+        if (chosen.has(`${name}/${alternative.name}`)) score += MAX_SUBREQUESTS - rank;
+      }
+    }
   }
   return score;
 }

@@ -75,6 +75,7 @@ export interface CycleState {
   readonly info: PodInfo;
   /** The only nodes that the pod may run on. */
   readonly allowedNodeNames: ReadonlySet<string> | undefined;
+  /** The pod's PersistentVolumeClaims, if it has any. */
   readonly claims: PodClaims | undefined;
   /** Volume lookups, as of the beginning of the cycle. */
   readonly volumes: VolumeListers;
@@ -116,17 +117,20 @@ export function preFilter(
   const { pod } = info;
   const allowedNodeNames = namedNodes(pod);
   if (allowedNodeNames?.size === 0) return { plugin: "NodeAffinity", reason: "pod affinity terms conflict" };
+
   let claims: PodClaims | undefined;
   if (info.claims.length) {
     const found = podClaims(pod, context.volumes);
     if ("reason" in found) return { plugin: found.volume ? "VolumeZone" : "Claims", reason: found.reason };
     claims = found;
   }
+
   const spread = spreadState(pod, context.cluster);
   const affinity = affinityState(info, context.cluster, context.namespaceLabels);
   const devices = pod.spec.resourceClaims ? (deviceClaims(pod, context.devices) ?? []) : [];
   const blockedReason = findClaimProblem(devices, context.devices);
   if (blockedReason) return { plugin: "DynamicResources", reason: blockedReason };
+
   const mayAttachVolumes = (pod.spec.volumes ?? []).some((volume) => mayNeedAttaching(pod, volume));
   return {
     info,
@@ -145,12 +149,21 @@ export function preFilter(
   };
 }
 
+/** The taint that a pod must tolerate to run on a cordoned node. */
 export const UNSCHEDULABLE = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
-/** Builds a rejection. `unresolvable` is true if preempting pods on the node would not help. */
-const rejection = (plugin: SchedulerPlugin, reason: string, unresolvable: boolean): Rejection => ({
+
+/** Builds a rejection that preempting pods on the node might resolve. */
+const resolvableRejection = (plugin: SchedulerPlugin, reason: string): Rejection => ({
   plugin,
   reasons: [reason],
-  unresolvable,
+  unresolvable: false,
+});
+
+/** Builds a rejection that preempting pods on the node cannot resolve. */
+const unresolvableRejection = (plugin: SchedulerPlugin, reason: string): Rejection => ({
+  plugin,
+  reasons: [reason],
+  unresolvable: true,
 });
 
 export const isPortTaken = (wanted: HostPort, used: readonly HostPort[]): boolean =>
@@ -178,10 +191,86 @@ function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection
   check("cpu", requests.cpu, node.requested.cpu, node.allocatable.cpu);
   check("memory", requests.memory, node.requested.memory, node.allocatable.memory);
   check("ephemeral-storage", requests.ephemeral, node.requested.ephemeral, node.allocatable.ephemeral);
-  for (const [name, wanted] of requests.scalars)
-    if (!comesFromDevices(extended, name, node))
-      check(name, wanted, node.requested.scalars.get(name) ?? 0, node.allocatable.scalars.get(name) ?? 0);
+  for (const [name, wanted] of requests.scalars) {
+    if (comesFromDevices(extended, name, node)) continue;
+    check(name, wanted, node.requested.scalars.get(name) ?? 0, node.allocatable.scalars.get(name) ?? 0);
+  }
   return reasons.length ? { plugin: "NodeResourcesFit", reasons, unresolvable } : undefined;
+}
+
+/** Runs the plugins that decide whether the pod is allowed on the node, regardless of other pods. */
+function filterByNodeRules({ info: { pod }, selectsNodes }: CycleState, node: NodeInfo): Rejection | undefined {
+  if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE)))
+    return unresolvableRejection("NodeUnschedulable", "node(s) were unschedulable");
+  if (pod.spec.nodeName && pod.spec.nodeName !== node.name)
+    return unresolvableRejection("NodeName", "node(s) didn't match the requested node name");
+  if (node.taints && untoleratedTaint(pod.spec.tolerations, node.taints, ["NoSchedule", "NoExecute"]))
+    return unresolvableRejection("TaintToleration", "node(s) had untolerated taint(s)");
+  if (selectsNodes && !matchesNodeAffinity(pod, node))
+    return unresolvableRejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
+  return undefined;
+}
+
+function filterByPortsAndResources(state: CycleState, node: NodeInfo): Rejection | undefined {
+  const { info } = state;
+  if (info.ports.some((port) => isPortTaken(port, node.ports)))
+    return resolvableRejection("NodePorts", "node(s) didn't have free ports for the requested pod ports");
+
+  // `hasRoomFor` caches the last `requests` object that fit this node. Pods with equal requests usually share that
+  // object, so comparing references can skip the check.
+  if (node.hasRoomFor === info.requests) return undefined;
+  const insufficient = fitResources(state, node);
+  if (insufficient) return insufficient;
+  // Do not cache the result for extended resources, because devices can change without a node update.
+  if (!state.extended) node.hasRoomFor = info.requests;
+  return undefined;
+}
+
+function filterByVolumeRestrictions(state: CycleState, node: NodeInfo): Rejection | undefined {
+  if (state.hasDisks && hasDiskConflict(state.info.pod, node.pods.values()))
+    return resolvableRejection("VolumeRestrictions", "node(s) had no available disk");
+  if (state.claims?.conflicts)
+    return resolvableRejection(
+      "VolumeRestrictions",
+      "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
+    );
+  return undefined;
+}
+
+function filterByVolumeLimits(state: CycleState, node: NodeInfo, features: Features): Rejection | undefined {
+  if (!state.attaches) return undefined;
+  const { info, volumes } = state;
+  const missingDriver = features.VolumeLimitScaling && findMissingDriver(info.pod, node, volumes);
+  if (missingDriver)
+    return resolvableRejection("NodeVolumeLimits", `${missingDriver} CSI driver is not installed on the node`);
+  if (exceedsVolumeLimits(info.pod, node, volumes))
+    return resolvableRejection("NodeVolumeLimits", "node(s) exceed max volume count");
+  return undefined;
+}
+
+function filterByTopologySpread({ info, spread }: CycleState, node: NodeInfo): Rejection | undefined {
+  if (!spread) return undefined;
+  const verdict = checkSpread(spread, info.pod, node);
+  if (verdict === "no-label")
+    return unresolvableRejection(
+      "PodTopologySpread",
+      "node(s) didn't match pod topology spread constraints (missing required label)",
+    );
+  if (verdict === "skew")
+    return resolvableRejection("PodTopologySpread", "node(s) didn't match pod topology spread constraints");
+  return undefined;
+}
+
+function filterByPodAffinity({ affinity }: CycleState, node: NodeInfo): Rejection | undefined {
+  if (!affinity) return undefined;
+  const verdict = checkAffinity(affinity, node);
+  if (verdict === "affinity")
+    return unresolvableRejection("InterPodAffinity", "node(s) didn't match pod affinity rules");
+  if (verdict === "anti-affinity")
+    return resolvableRejection("InterPodAffinity", "node(s) didn't match pod anti-affinity rules");
+  if (verdict === "existing")
+    return resolvableRejection("InterPodAffinity", "node(s) didn't satisfy existing pods anti-affinity rules");
+  return undefined;
 }
 
 /** The volumes and devices chosen for the pod on a node. */
@@ -193,73 +282,34 @@ type FilterVerdict = { readonly choice: SchedulingChoice } | Rejection;
 
 /** Runs the filter plugins on a node. Returns the chosen volumes and devices, or the first rejection. */
 function runFilters(state: CycleState, node: NodeInfo, context: SchedulingContext): FilterVerdict {
-  const { info, claims, volumes } = state;
-  const { pod } = info;
-  if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE)))
-    return rejection("NodeUnschedulable", "node(s) were unschedulable", true);
-  if (pod.spec.nodeName && pod.spec.nodeName !== node.name)
-    return rejection("NodeName", "node(s) didn't match the requested node name", true);
-  if (node.taints && untoleratedTaint(pod.spec.tolerations, node.taints, ["NoSchedule", "NoExecute"]))
-    return rejection("TaintToleration", "node(s) had untolerated taint(s)", true);
-  if (state.selectsNodes && !matchesNodeAffinity(pod, node))
-    return rejection("NodeAffinity", "node(s) didn't match Pod's node affinity/selector", true);
-  if (info.ports.some((port) => isPortTaken(port, node.ports)))
-    return rejection("NodePorts", "node(s) didn't have free ports for the requested pod ports", false);
-  // `hasRoomFor` caches the last `requests` object that fit this node. Pods with equal requests usually share that
-  // object, so comparing references can skip the check.
-  if (node.hasRoomFor !== info.requests) {
-    const insufficient = fitResources(state, node);
-    if (insufficient) return insufficient;
-    // do not cache the result for extended resources: devices can change without a node update
-    if (!state.extended) node.hasRoomFor = info.requests;
-  }
-  if (state.hasDisks && hasDiskConflict(pod, node.pods.values()))
-    return rejection("VolumeRestrictions", "node(s) had no available disk", false);
-  if (claims?.conflicts)
-    return rejection(
-      "VolumeRestrictions",
-      "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
-      false,
-    );
-  const missingDriver = state.attaches && context.features.VolumeLimitScaling && findMissingDriver(pod, node, volumes);
-  if (missingDriver)
-    return rejection("NodeVolumeLimits", `${missingDriver} CSI driver is not installed on the node`, false);
-  if (state.attaches && exceedsVolumeLimits(pod, node, volumes))
-    return rejection("NodeVolumeLimits", "node(s) exceed max volume count", false);
+  const nodeRejection =
+    filterByNodeRules(state, node) ??
+    filterByPortsAndResources(state, node) ??
+    filterByVolumeRestrictions(state, node) ??
+    filterByVolumeLimits(state, node, context.features);
+  if (nodeRejection) return nodeRejection;
+
+  const { claims, volumes } = state;
   let choice: SchedulingChoice = NO_CHOICE;
   if (claims) {
     const chosen = chooseVolumes(claims, node, volumes);
     if ("reasons" in chosen) return { plugin: "VolumeBinding", reasons: chosen.reasons, unresolvable: true };
     choice = chosen;
     if (zonesConflict(claims, node, volumes))
-      return rejection("VolumeZone", "node(s) had no available volume zone", true);
+      return unresolvableRejection("VolumeZone", "node(s) had no available volume zone");
   }
-  if (state.spread) {
-    const verdict = checkSpread(state.spread, pod, node);
-    if (verdict === "no-label")
-      return rejection(
-        "PodTopologySpread",
-        "node(s) didn't match pod topology spread constraints (missing required label)",
-        true,
-      );
-    if (verdict === "skew")
-      return rejection("PodTopologySpread", "node(s) didn't match pod topology spread constraints", false);
-  }
-  if (state.affinity) {
-    const verdict = checkAffinity(state.affinity, node);
-    if (verdict === "affinity") return rejection("InterPodAffinity", "node(s) didn't match pod affinity rules", true);
-    if (verdict === "anti-affinity")
-      return rejection("InterPodAffinity", "node(s) didn't match pod anti-affinity rules", false);
-    if (verdict === "existing")
-      return rejection("InterPodAffinity", "node(s) didn't satisfy existing pods anti-affinity rules", false);
-  }
+
+  const topologyRejection = filterByTopologySpread(state, node) ?? filterByPodAffinity(state, node);
+  if (topologyRejection) return topologyRejection;
+
   if (state.devices.length > 0 || state.extended) {
     const devices = chooseDevices(state, node, context.devices);
-    if (typeof devices === "string") return rejection("DynamicResources", devices, true);
+    if (typeof devices === "string") return unresolvableRejection("DynamicResources", devices);
     choice = { ...choice, devices };
   }
+
   if (state.features.length > 0 && !state.features.every((feature) => declaredFeatures(node.node).includes(feature)))
-    return rejection("NodeDeclaredFeatures", "node(s) didn't match Pod's required features", true);
+    return unresolvableRejection("NodeDeclaredFeatures", "node(s) didn't match Pod's required features");
   return { choice };
 }
 
@@ -281,7 +331,7 @@ export function filterNode(state: CycleState, node: NodeInfo, context: Schedulin
       const withNominated = preFilter(info, context);
       const verdict =
         "reason" in withNominated
-          ? rejection(withNominated.plugin, withNominated.reason, true)
+          ? unresolvableRejection(withNominated.plugin, withNominated.reason)
           : runFilters(withNominated, node, context);
       if ("reasons" in verdict) return verdict;
     } finally {
@@ -294,5 +344,5 @@ export function filterNode(state: CycleState, node: NodeInfo, context: Schedulin
 /** Runs PreFilter and Filter again, after the cluster has changed. */
 export function rerunFilters(info: PodInfo, node: NodeInfo, context: SchedulingContext): FilterVerdict {
   const state = preFilter(info, context);
-  return "reason" in state ? rejection(state.plugin, state.reason, true) : filterNode(state, node, context);
+  return "reason" in state ? unresolvableRejection(state.plugin, state.reason) : filterNode(state, node, context);
 }

@@ -2,12 +2,24 @@
  * Matches nodes against a pod's nodeSelector and node affinity. Source: component-helpers
  * scheduling/corev1/nodeaffinity.
  */
+import type { NodeSelectorTerm } from "../../api/kinds/schema/api/core.v1.js";
 import { fitsNodeAffinity, nodeTermMatches } from "../../client/helpers/nodes.js";
 import type { Pod } from "../volume/api.js";
 import type { NodeInfo } from "./node-info.js";
 
 /** Whether a node satisfies both the pod's nodeSelector and its required node affinity. */
 export const matchesNodeAffinity = (pod: Pod, node: NodeInfo): boolean => fitsNodeAffinity(pod.spec, node);
+
+/** Returns the node names that meet all of the term's name requirements, or undefined if it has none. */
+function namesAllowedByTerm(term: NodeSelectorTerm): Set<string> | undefined {
+  let names: Set<string> | undefined;
+  for (const field of term.matchFields ?? []) {
+    if (field.key !== "metadata.name" || field.operator !== "In") continue;
+    const values = new Set(field.values ?? []);
+    names = names ? new Set([...names].filter((name) => values.has(name))) : values;
+  }
+  return names;
+}
 
 /**
  * Returns the names of the nodes that the pod's required affinity allows through `matchFields`. The set is empty if
@@ -17,16 +29,10 @@ export function namedNodes(pod: Pod): ReadonlySet<string> | undefined {
   const terms =
     pod.spec.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
   if (terms.length === 0) return undefined;
-  // A node must meet all requirements of any one term, so intersect the names within a term, and unite them across
-  // terms.
+  // A node needs to match only one of the terms.
   const allowedNames = new Set<string>();
   for (const term of terms) {
-    let termNames: Set<string> | undefined;
-    for (const field of term.matchFields ?? []) {
-      if (field.key !== "metadata.name" || field.operator !== "In") continue;
-      const values = new Set(field.values ?? []);
-      termNames = termNames ? new Set([...termNames].filter((n) => values.has(n))) : values;
-    }
+    const termNames = namesAllowedByTerm(term);
     if (!termNames) return undefined;
     for (const name of termNames) allowedNames.add(name);
   }

@@ -33,8 +33,15 @@ export interface NoFit {
   /** A claim to deallocate, so that the pod can get other devices. */
   readonly frees?: ResourceClaim;
 }
-type SchedulePlan = { readonly node: NodeInfo; readonly choice: SchedulingChoice } | NoFit;
 
+type NodePlacement = {
+  readonly node: NodeInfo;
+  readonly choice: SchedulingChoice;
+};
+
+type SchedulePlan = NodePlacement | NoFit;
+
+// The messages of the DynamicResources plugin when it releases no claim.
 const NO_CLAIMS = "no new claims to deallocate";
 const NO_CLAIM_RELEASED = "still not schedulable";
 
@@ -48,7 +55,7 @@ function postFilter(
   claimsMessage: string,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
   context: SchedulingContext,
-) {
+): Pick<NoFit, "message" | "nominated" | "victims"> {
   const preemption = preempt(info, context.cluster.nodes.length, rejected, context);
   const isReworded = context.features.RewordedPostFilterMessages;
   if ("victims" in preemption) {
@@ -98,6 +105,7 @@ export function planPod(
       victims: [],
       next: 0,
     };
+
   const state = preFilter(info, context);
   // A PreFilter plugin rejected the pod before any node was checked.
   if ("reason" in state) {
@@ -108,8 +116,10 @@ export function planPod(
       return { message: `${filterMessage}. not found`, filterMessage, plugins, victims: [], next: start };
     return { ...postFilter(info, filterMessage, NO_CLAIMS, new Map(), context), filterMessage, plugins, next: start };
   }
+
   const nominatedPlacement = tryNominatedNode(state, context);
   if (nominatedPlacement) return { ...nominatedPlacement, next: start };
+
   const { feasible, choices, rejected, evaluated } = findFeasibleNodes(state, nodes, context, start);
   if (feasible.length) {
     const deviceScore =
@@ -117,7 +127,15 @@ export function planPod(
     const node = chooseNode({ info, nodes: feasible, context, choices, deviceScore });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % nodeCount };
   }
-  // No node fits. Summarize the rejections for the failure message.
+  return { ...planWithoutFit(state, rejected, context), next: start };
+}
+
+/** Summarizes why the filters rejected all nodes. */
+function summarizeRejections(
+  state: CycleState,
+  rejected: ReadonlyMap<NodeInfo, Rejection>,
+  nodeCount: number,
+): Pick<NoFit, "filterMessage" | "plugins"> {
   const nodeCountByReason = new Map<string, number>();
   const plugins = new Set<SchedulerPlugin>();
   for (const rejection of rejected.values()) {
@@ -131,22 +149,34 @@ export function planPod(
       nodeCountByReason.set("node(s) didn't satisfy plugin(s) [NodeAffinity]", nodeCount - rejected.size);
   }
   const filterMessage = `0/${nodeCount} nodes are available: ${formatReasonCounts(nodeCountByReason)}`;
+  return { filterMessage, plugins };
+}
+
+/** Returns the part of the failure message that tells what happened to the pod's ResourceClaims. */
+function describeClaimRelease(state: CycleState, claimToRelease: ResourceClaim | undefined): string {
+  if (!claimToRelease) return state.devices.length || state.extended ? NO_CLAIM_RELEASED : NO_CLAIMS;
+  const action = claimToRelease === state.extended?.stale ? "deletion" : "deallocation";
+  return `${action} of ResourceClaim completed`;
+}
+
+/** After the filters have rejected all nodes, looks for a ResourceClaim to release and for pods to preempt. */
+function planWithoutFit(
+  state: CycleState,
+  rejected: ReadonlyMap<NodeInfo, Rejection>,
+  context: SchedulingContext,
+): NoFit {
+  const { info } = state;
+  const { filterMessage, plugins } = summarizeRejections(state, rejected, context.cluster.nodes.length);
   // If nodes were rejected because of devices, look for a claim to release. Prefer an allocated claim, and fall back to
   // the pod's outdated claim for extended resources.
   const claimToRelease = plugins.has("DynamicResources")
     ? (claimToFree(state.devices, info.pod, rejected.keys(), context.devices.now()) ?? state.extended?.stale)
     : undefined;
-  let claimsMessage: string;
-  if (claimToRelease) {
-    const action = claimToRelease === state.extended?.stale ? "deletion" : "deallocation";
-    claimsMessage = `${action} of ResourceClaim completed`;
-  } else if (state.devices.length || state.extended) claimsMessage = NO_CLAIM_RELEASED;
-  else claimsMessage = NO_CLAIMS;
+  const claimsMessage = describeClaimRelease(state, claimToRelease);
   return {
     ...postFilter(info, filterMessage, claimsMessage, rejected, context),
     filterMessage,
     plugins,
-    next: start,
     ...(claimToRelease ? { frees: claimToRelease } : {}),
   };
 }
@@ -155,10 +185,7 @@ export function planPod(
  * Returns the pod's nominated node if the pod now fits there, in which case no other node is checked. Source:
  * evaluateNominatedNode.
  */
-function tryNominatedNode(
-  state: CycleState,
-  context: SchedulingContext,
-): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
+function tryNominatedNode(state: CycleState, context: SchedulingContext): NodePlacement | undefined {
   const name = context.nominations.nodeOf(state.info.key);
   if (name === undefined) return undefined;
   if (state.allowedNodeNames && !state.allowedNodeNames.has(name)) return undefined;

@@ -32,23 +32,31 @@ export const WAITING_CLAIMS = "volume.waiting";
 
 /** The work queues of the volume controllers. */
 export interface VolumeQueues {
+  /** Claims for the binder to sync. */
   readonly claims: WorkQueue;
+  /** Volumes for the binder to sync. */
   readonly volumes: WorkQueue;
+  /** Claims for the provisioner to sync. */
   readonly provision: WorkQueue;
+  /** Volumes that their driver may have to delete. */
   readonly remove: WorkQueue;
   readonly claimProtection: WorkQueue;
   readonly volumeProtection: WorkQueue;
+  /** Claims for Kubernetes' expand controller. */
   readonly expand: WorkQueue;
+  /** Claims for the driver's external resizer. */
   readonly resize: WorkQueue;
+  /** Claims whose VolumeAttributesClass may have to be applied. */
   readonly modify: WorkQueue;
+  /** Pods with generic ephemeral volumes. */
   readonly ephemeral: WorkQueue;
 }
 
 interface VolumeEvents {
   onClaim(claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void;
   /**
-   * Called when a claim is bound or deleted. If it was cloned from another claim, that claim no longer needs protection
-   * from deletion.
+   * Called when a claim is bound or deleted. If the claim is a clone, its source no longer needs protection from
+   * deletion.
    */
   onCloneFinished(claim: PersistentVolumeClaim): void;
   onVolume(volume: PersistentVolume, old?: PersistentVolume): void;
@@ -58,90 +66,131 @@ interface VolumeEvents {
   onPod(pod: Pod, old?: Pod): void;
 }
 
+interface ClaimAndVolumeInformers {
+  readonly claims: Informer<PersistentVolumeClaim>;
+  readonly volumes: Informer<PersistentVolume>;
+}
+
+interface VolumeEventContext extends ClaimAndVolumeInformers {
+  readonly queues: VolumeQueues;
+  readonly drivers: Drivers;
+  /** Whether claims record since when no pod has used them. */
+  readonly tracksUsage: boolean;
+}
+
 export function createVolumeEvents(
-  {
-    claims,
-    volumes,
-  }: { readonly claims: Informer<PersistentVolumeClaim>; readonly volumes: Informer<PersistentVolume> },
+  { claims, volumes }: ClaimAndVolumeInformers,
   queues: VolumeQueues,
   drivers: Drivers,
   features: Features,
 ): VolumeEvents {
   const tracksUsage = features.PersistentVolumeClaimUnusedSinceTime;
-  const enqueueWaitingClaims = (key: string): void => {
-    for (const claim of claims.byIndex(WAITING_CLAIMS, key)) queues.claims.add(keyOf(claim));
+  const context: VolumeEventContext = { claims, volumes, queues, drivers, tracksUsage };
+  return {
+    onClaim: (claim, old) => onClaim(context, claim, old),
+    onCloneFinished: (claim) => onCloneFinished(context, claim),
+    onVolume: (volume, old) => onVolume(context, volume, old),
+    onDiskFreed: (volume) => onDiskFreed(context, volume),
+    onClass: (storageClass) => onClass(context, storageClass),
+    onPod: (pod, old) => onPod(context, pod, old),
   };
-  const onCloneFinished = (claim: PersistentVolumeClaim): void => {
-    const source = dataSourceOf(claim);
-    if (source?.kind === "PersistentVolumeClaim") queues.provision.add(`${claim.metadata.namespace}/${source.name}`);
-  };
-  const onClaim = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void => {
-    const key = keyOf(claim);
-    queues.claims.add(key);
-    if (!claim.spec.volumeName || (claim.metadata.deletionTimestamp && hasFinalizer(claim, CLONING_PROTECTION)))
-      queues.provision.add(key);
-    if (claim.status?.phase === "Bound" && old?.status?.phase !== "Bound") {
-      // The claim has just been bound, so its clones can be provisioned.
-      for (const clone of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key)))
-        queues.provision.add(keyOf(clone));
-      onCloneFinished(claim);
-    }
-    if (claim.spec.volumeName) {
-      const volume = volumes.get("", claim.spec.volumeName);
-      if (volume && wantsExpansion(claim, volume) && shouldEnqueueExpansion(claim, old)) queues.expand.add(key);
-      if (volume && concernsResizer(claim, volume) && shouldEnqueueResize(claim, old)) queues.resize.add(key);
-      if (shouldEnqueueModify(claim, old)) queues.modify.add(key);
-    }
-    if (tracksUsage || claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION))
-      queues.claimProtection.add(key);
-  };
-  const onDiskFreed = (volume: PersistentVolume): void => {
-    for (const other of volumesOnDisk(volume, volumes))
-      if (isDueForDeletion(other)) queues.remove.add(other.metadata.name ?? "");
-  };
-  const onVolume = (volume: PersistentVolume, old?: PersistentVolume): void => {
-    const name = volume.metadata.name ?? "";
-    queues.volumes.add(name);
-    if (driverForVolume(drivers, volume)) queues.remove.add(name);
-    if (old && old.status?.phase !== "Released" && volume.status?.phase === "Released") onDiskFreed(volume);
-    if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(VOLUME_PROTECTION))
-      queues.volumeProtection.add(name);
-    if (!old || old.spec.claimRef?.uid !== volume.spec.claimRef?.uid) enqueueWaitingClaims(`volume:${name}`);
-    // Resync the bound claim now. Upstream notices the change by polling all bound claims every 15 seconds
-    // (syncBoundClaim).
-    const oldClaimRef = old?.spec.claimRef;
-    if (old && oldClaimRef?.uid && affectsBoundClaim(volume, old))
-      queues.claims.add(`${oldClaimRef.namespace}/${oldClaimRef.name}`);
-    // When a volume becomes available or is pre-bound, retry the claims that could use it.
-    if (
-      volume.status?.phase === "Available" &&
-      (old?.status?.phase !== "Available" || old.spec.claimRef !== volume.spec.claimRef)
-    ) {
-      const ref = volume.spec.claimRef;
-      if (ref?.namespace && ref.name) queues.claims.add(`${ref.namespace}/${ref.name}`);
-      else enqueueWaitingClaims(`class:${volume.spec.storageClassName ?? ""}`);
-    }
-  };
-  const onClass = (storageClass: StorageClass): void => {
-    enqueueWaitingClaims(`class:${storageClass.metadata.name}`);
-    enqueueWaitingClaims("no-class");
-    for (const claim of claims.byIndex(WAITING_CLAIMS, `class:${storageClass.metadata.name}`))
-      queues.provision.add(keyOf(claim));
-  };
-  /** Enqueues the claims that a pod releases or is waiting for. */
-  const onPod = (pod: Pod, old?: Pod): void => {
-    if (!pod.spec?.volumes?.length) return;
-    if (pod.spec.volumes.some((volume) => volume.ephemeral)) queues.ephemeral.add(keyOf(pod));
-    const keys = claimKeysOf(pod);
-    const isUnschedulable = (pod: Pod | undefined): boolean =>
-      pod?.status?.conditions?.some((condition) => condition.type === "PodScheduled" && condition.status === "False") ??
-      false;
-    const changesUsage = tracksUsage && (!old || hasStopped(old) !== hasStopped(pod));
-    for (const key of keys) {
-      if (changesUsage || pod.metadata.deletionTimestamp) queues.claimProtection.add(key);
-      if (old && !isUnschedulable(old) && isUnschedulable(pod)) queues.claims.add(key);
-    }
-  };
+}
 
-  return { onClaim, onCloneFinished, onVolume, onDiskFreed, onClass, onPod };
+function enqueueWaitingClaims({ claims, queues }: VolumeEventContext, indexKey: string): void {
+  for (const claim of claims.byIndex(WAITING_CLAIMS, indexKey)) queues.claims.add(keyOf(claim));
+}
+
+function onClaim(context: VolumeEventContext, claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void {
+  const { claims, queues, tracksUsage } = context;
+  const key = keyOf(claim);
+  queues.claims.add(key);
+  const isDeletedCloneSource = claim.metadata.deletionTimestamp && hasFinalizer(claim, CLONING_PROTECTION);
+  if (!claim.spec.volumeName || isDeletedCloneSource) queues.provision.add(key);
+
+  if (claim.status?.phase === "Bound" && old?.status?.phase !== "Bound") {
+    // The claim has just been bound, so its clones can be provisioned.
+    for (const clone of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("PersistentVolumeClaim", key)))
+      queues.provision.add(keyOf(clone));
+    onCloneFinished(context, claim);
+  }
+
+  enqueueVolumeChanges(context, claim, old);
+  if (tracksUsage || claim.metadata.deletionTimestamp || !claim.metadata.finalizers?.includes(CLAIM_PROTECTION))
+    queues.claimProtection.add(key);
+}
+
+/** Enqueues a claim that asks for its volume to be expanded or modified. */
+function enqueueVolumeChanges(
+  { volumes, queues }: VolumeEventContext,
+  claim: PersistentVolumeClaim,
+  old?: PersistentVolumeClaim,
+): void {
+  if (!claim.spec.volumeName) return;
+  const key = keyOf(claim);
+  const volume = volumes.get("", claim.spec.volumeName);
+  if (volume && wantsExpansion(claim, volume) && shouldEnqueueExpansion(claim, old)) queues.expand.add(key);
+  if (volume && concernsResizer(claim, volume) && shouldEnqueueResize(claim, old)) queues.resize.add(key);
+  if (shouldEnqueueModify(claim, old)) queues.modify.add(key);
+}
+
+function onCloneFinished({ queues }: VolumeEventContext, claim: PersistentVolumeClaim): void {
+  const source = dataSourceOf(claim);
+  if (source?.kind === "PersistentVolumeClaim") queues.provision.add(`${claim.metadata.namespace}/${source.name}`);
+}
+
+function onDiskFreed({ volumes, queues }: VolumeEventContext, volume: PersistentVolume): void {
+  for (const other of volumesOnDisk(volume, volumes)) {
+    if (isDueForDeletion(other)) queues.remove.add(other.metadata.name ?? "");
+  }
+}
+
+function onVolume(context: VolumeEventContext, volume: PersistentVolume, old?: PersistentVolume): void {
+  const { queues, drivers } = context;
+  const name = volume.metadata.name ?? "";
+  queues.volumes.add(name);
+  if (driverForVolume(drivers, volume)) queues.remove.add(name);
+  if (old && old.status?.phase !== "Released" && volume.status?.phase === "Released") onDiskFreed(context, volume);
+  if (volume.metadata.deletionTimestamp || !volume.metadata.finalizers?.includes(VOLUME_PROTECTION))
+    queues.volumeProtection.add(name);
+  enqueueAffectedClaims(context, volume, old);
+}
+
+function enqueueAffectedClaims(context: VolumeEventContext, volume: PersistentVolume, old?: PersistentVolume): void {
+  const { queues } = context;
+  const { claimRef } = volume.spec;
+  const oldClaimRef = old?.spec.claimRef;
+  if (!old || oldClaimRef?.uid !== claimRef?.uid) enqueueWaitingClaims(context, `volume:${volume.metadata.name ?? ""}`);
+
+  // Resync the bound claim now. Upstream notices the change by polling all bound claims every 15 seconds
+  // (syncBoundClaim).
+  if (old && oldClaimRef?.uid && affectsBoundClaim(volume, old))
+    queues.claims.add(`${oldClaimRef.namespace}/${oldClaimRef.name}`);
+
+  // When a volume becomes available or is pre-bound, retry the claims that could use it.
+  if (volume.status?.phase !== "Available") return;
+  if (old?.status?.phase === "Available" && oldClaimRef === claimRef) return;
+  if (claimRef?.namespace && claimRef.name) queues.claims.add(`${claimRef.namespace}/${claimRef.name}`);
+  else enqueueWaitingClaims(context, `class:${volume.spec.storageClassName ?? ""}`);
+}
+
+function onClass(context: VolumeEventContext, storageClass: StorageClass): void {
+  const classKey = `class:${storageClass.metadata.name}`;
+  enqueueWaitingClaims(context, classKey);
+  enqueueWaitingClaims(context, "no-class");
+  for (const claim of context.claims.byIndex(WAITING_CLAIMS, classKey)) context.queues.provision.add(keyOf(claim));
+}
+
+const isUnschedulable = (pod: Pod): boolean =>
+  pod.status?.conditions?.some(({ type, status }) => type === "PodScheduled" && status === "False") ?? false;
+
+/** Enqueues the claims that a pod releases or is waiting for. */
+function onPod({ queues, tracksUsage }: VolumeEventContext, pod: Pod, old?: Pod): void {
+  if (!pod.spec?.volumes?.length) return;
+  if (pod.spec.volumes.some((volume) => volume.ephemeral)) queues.ephemeral.add(keyOf(pod));
+
+  const changesUsage = tracksUsage && (!old || hasStopped(old) !== hasStopped(pod));
+  for (const key of claimKeysOf(pod)) {
+    if (changesUsage || pod.metadata.deletionTimestamp) queues.claimProtection.add(key);
+    if (old && !isUnschedulable(old) && isUnschedulable(pod)) queues.claims.add(key);
+  }
 }

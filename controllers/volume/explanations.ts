@@ -86,42 +86,53 @@ export function explainClaim(
         ...explainClaimFailure(claim, action.error),
         ...(requestedVolume ? { waitsFor: [volumeRef(requestedVolume)] } : {}),
       };
-    case "pending": {
-      const { note } = action;
-      if (requestedVolume) {
-        const because = note ? verbatim(note.message) : say`it names volume ${requestedVolume}, which does not exist`;
-        return {
-          about,
-          state: NOT_BOUND,
-          because,
-          rule: "spec.volumeName",
-          waitsFor: [volumeRef(requestedVolume)],
-          unblocks: say`that volume exists, is available, and matches`,
-        };
-      }
-      if (!note) return undefined;
-      if (note.reason === "FailedBinding")
-        return {
-          about,
-          state: NOT_BOUND,
-          because: verbatim(note.message),
-          rule: "storageClassName",
-          unblocks: needsDefaultClass(claim, classes)
-            ? say`you set a default StorageClass: ${defaultClassCommand(classes)}`
-            : say`a matching volume is created`,
-        };
-      const waitsFor = waitingPods.map((name) => ({ kind: "Pod", namespace: claim.metadata.namespace, name }));
-      const unblocks = waitingPods.length > 0 ? say`the pod has a node` : say`a pod that uses it is created`;
-      return {
-        about,
-        state: NOT_BOUND,
-        because: verbatim(note.message),
-        rule: "WaitForFirstConsumer",
-        waitsFor,
-        unblocks,
-      };
-    }
+    case "pending":
+      return explainPendingClaim(claim, action, waitingPods, classes);
   }
+}
+
+function explainPendingClaim(
+  claim: PersistentVolumeClaim,
+  { note }: Extract<ClaimAction, { do: "pending" }>,
+  waitingPods: readonly string[],
+  classes: readonly StorageClass[],
+): DecisionStatement | undefined {
+  const about = refOf(claim);
+  const requestedVolume = claim.spec.volumeName;
+  if (requestedVolume) {
+    const because = note ? verbatim(note.message) : say`it names volume ${requestedVolume}, which does not exist`;
+    return {
+      about,
+      state: NOT_BOUND,
+      because,
+      rule: "spec.volumeName",
+      waitsFor: [volumeRef(requestedVolume)],
+      unblocks: say`that volume exists, is available, and matches`,
+    };
+  }
+
+  if (!note) return undefined;
+  if (note.reason === "FailedBinding")
+    return {
+      about,
+      state: NOT_BOUND,
+      because: verbatim(note.message),
+      rule: "storageClassName",
+      unblocks: needsDefaultClass(claim, classes)
+        ? say`you set a default StorageClass: ${defaultClassCommand(classes)}`
+        : say`a matching volume is created`,
+    };
+
+  const waitsFor = waitingPods.map((name) => ({ kind: "Pod", namespace: claim.metadata.namespace, name }));
+  const unblocks = waitingPods.length > 0 ? say`the pod has a node` : say`a pod that uses it is created`;
+  return {
+    about,
+    state: NOT_BOUND,
+    because: verbatim(note.message),
+    rule: "WaitForFirstConsumer",
+    waitsFor,
+    unblocks,
+  };
 }
 
 /** Explains what a volume is waiting for, given its state after `action`. */

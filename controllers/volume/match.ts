@@ -2,7 +2,7 @@
  * Matches claims to volumes. Pure. Source: component-helpers storage/volume FindMatchingVolume,
  * pkg/controller/volume/persistentvolume/index.go.
  */
-import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import { labelSelectorAsSelector, type Selector } from "../../api/kinds/labels.js";
 import { nodeSelectorMatches } from "../../client/helpers/nodes.js";
 import { withDriverZones } from "../../client/helpers/topology-labels.js";
 import { amount } from "./amount.js";
@@ -21,6 +21,9 @@ export const volumeCapacity = (volume: PersistentVolume): string => volume.spec.
 
 export const volumeModeMismatch = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
   (claim.spec.volumeMode ?? "Filesystem") !== (volume.spec.volumeMode ?? "Filesystem");
+
+const hasSameAttributesClass = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
+  (claim.spec.volumeAttributesClassName ?? "") === (volume.spec.volumeAttributesClassName ?? "");
 
 const hasAccessModes = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
   (claim.spec.accessModes ?? []).every((mode) => volume.spec.accessModes?.includes(mode));
@@ -46,6 +49,28 @@ interface MatchOptions {
   readonly delayBinding?: boolean;
 }
 
+/** Checks the requirements that every volume must meet, even one that is pre-bound to the claim. */
+function isCandidate(volume: PersistentVolume, claim: PersistentVolumeClaim, requestedBytes: number): boolean {
+  if (volume.spec.claimRef && !isVolumeBoundToClaim(volume, claim)) return false;
+  if (amount(volumeCapacity(volume)) < requestedBytes) return false;
+  if (volumeModeMismatch(claim, volume) || !hasSameAttributesClass(claim, volume)) return false;
+  return !volume.metadata.deletionTimestamp;
+}
+
+/** Checks the additional requirements for a volume that is not pre-bound to the claim. */
+function isAvailableFor(
+  volume: PersistentVolume,
+  claim: PersistentVolumeClaim,
+  selector: Selector | undefined,
+  { node, delayBinding }: MatchOptions,
+): boolean {
+  if (!node && delayBinding) return false;
+  if (volume.status?.phase !== "Available") return false;
+  if (selector && !selector.matches(volume.metadata.labels ?? {})) return false;
+  if (volumeClass(volume) !== claimClass(claim)) return false;
+  return !node || hasAccessModes(claim, volume);
+}
+
 /**
  * Returns the volume that is pre-bound to the claim, or else the smallest that fits. Access modes are compared only if
  * `options.node` is set; `findBestMatch` compares them for the binder.
@@ -55,27 +80,18 @@ export function findMatchingVolume(
   volumes: readonly PersistentVolume[],
   options: MatchOptions = {},
 ): PersistentVolume | undefined {
-  const requested = amount(requestedStorage(claim));
-  const wantedClass = claimClass(claim);
+  const requestedBytes = amount(requestedStorage(claim));
   const selector = claim.spec.selector ? labelSelectorAsSelector(claim.spec.selector) : undefined;
   const labels = options.node?.metadata.labels ?? {};
+
   let smallest: PersistentVolume | undefined;
   let smallestSize = 0;
   for (const volume of volumes) {
-    if (options.excluded?.has(volume.metadata.name ?? "")) continue;
-    const isPreBound = isVolumeBoundToClaim(volume, claim);
-    if (volume.spec.claimRef && !isPreBound) continue;
-    const size = amount(volumeCapacity(volume));
-    if (size < requested || volumeModeMismatch(claim, volume)) continue;
-    if ((claim.spec.volumeAttributesClassName ?? "") !== (volume.spec.volumeAttributesClassName ?? "")) continue;
-    if (volume.metadata.deletionTimestamp) continue;
+    if (options.excluded?.has(volume.metadata.name ?? "") || !isCandidate(volume, claim, requestedBytes)) continue;
     const fitsNode = !options.node || volumeFitsNode(volume, labels);
-    if (isPreBound) return fitsNode ? volume : undefined;
-    if (!options.node && options.delayBinding) continue;
-    if (volume.status?.phase !== "Available") continue;
-    if (selector && !selector.matches(volume.metadata.labels ?? {})) continue;
-    if (volumeClass(volume) !== wantedClass || !fitsNode) continue;
-    if (options.node && !hasAccessModes(claim, volume)) continue;
+    if (isVolumeBoundToClaim(volume, claim)) return fitsNode ? volume : undefined;
+    if (!fitsNode || !isAvailableFor(volume, claim, selector, options)) continue;
+    const size = amount(volumeCapacity(volume));
     if (!smallest || size < smallestSize) {
       smallest = volume;
       smallestSize = size;
@@ -101,7 +117,9 @@ export function findBestMatch(
     if (group) group.push(volume);
     else groups.set(modes, [volume]);
   }
-  const ordered = [...groups].sort(([a], [b]) => a.split(",").length - b.split(",").length || (a < b ? -1 : 1));
+
+  const countModes = (modes: string): number => modes.split(",").length;
+  const ordered = [...groups].sort(([a], [b]) => countModes(a) - countModes(b) || (a < b ? -1 : 1));
   for (const [, group] of ordered) {
     const found = findMatchingVolume(claim, group, { delayBinding });
     if (found) return found;
@@ -117,8 +135,7 @@ export function volumeMismatch(volume: PersistentVolume, claim: PersistentVolume
   if (volume.metadata.deletionTimestamp) return `the volume is marked for deletion "${volume.metadata.name}"`;
   if (amount(volumeCapacity(volume)) < amount(requestedStorage(claim))) return "requested PV is too small";
   if (volumeClass(volume) !== claimClass(claim)) return "storageClassName does not match";
-  if ((claim.spec.volumeAttributesClassName ?? "") !== (volume.spec.volumeAttributesClassName ?? ""))
-    return "volumeAttributesClassName does not match";
+  if (!hasSameAttributesClass(claim, volume)) return "volumeAttributesClassName does not match";
   if (volumeModeMismatch(claim, volume)) return "incompatible volumeMode";
   if (!hasAccessModes(claim, volume)) return "incompatible accessMode";
   return undefined;

@@ -92,6 +92,10 @@ type LabFields = Readonly<Record<string, unknown>>;
 const isNonEmptyString = (value: unknown): value is string => typeof value === "string" && value !== "";
 const isMapping = (value: unknown): value is LabFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
+const isPositiveNumber = (value: unknown): boolean => Number(value) > 0;
+const isPassPercentage = (value: unknown): boolean => isPositiveNumber(value) && Number(value) <= 100;
+const isCommandList = (value: unknown): boolean => Array.isArray(value) && value.every(isNonEmptyString);
+const NAMESPACE_NAME = /^[a-z0-9-]{1,63}$/;
 
 type LabFieldPath = readonly (string | number)[];
 /** A validation problem: the field's path, and the message to print after it. */
@@ -102,45 +106,65 @@ function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFi
     if (!known.has(key)) yield [[...at, key], `is not a known field; valid fields: ${[...known].join(", ")}`];
 }
 
-function* validateLab(lab: LabFields): Generator<LabProblem> {
-  const { level, minutes, exam, steps } = lab;
+/** Validates the lab's own fields, apart from its steps. */
+function* validateLabFields(lab: LabFields): Generator<LabProblem> {
+  const { level, minutes, order, exam } = lab;
   yield* unknownFields(lab, LAB_FIELDS, []);
-  if (exam !== undefined && !(isMapping(exam) && Number(exam.pass) > 0 && Number(exam.pass) <= 100))
+  if (exam !== undefined && !(isMapping(exam) && isPassPercentage(exam.pass)))
     yield [["exam", "pass"], "must be the percentage of points needed to pass"];
   if (!LEVELS.includes(level as string)) yield [["level"], `must be one of ${LEVELS.join(", ")}`];
-  if (!(Number(minutes) > 0)) yield [["minutes"], "must be a number"];
-  if (lab.order !== undefined && !(Number(lab.order) > 0)) yield [["order"], "must be a number"];
+  if (!isPositiveNumber(minutes)) yield [["minutes"], "must be a number"];
+  if (order !== undefined && !isPositiveNumber(order)) yield [["order"], "must be a number"];
+}
+
+/** Validates a step's own fields, apart from the content of its checks. */
+function* validateStepFields(step: LabFields, stepPath: LabFieldPath): Generator<LabProblem> {
+  yield* unknownFields(step, STEP_FIELDS, stepPath);
+  if (step.points !== undefined && !isPositiveNumber(step.points)) yield [[...stepPath, "points"], "must be a number"];
+  if (step.namespace !== undefined && !NAMESPACE_NAME.test(String(step.namespace)))
+    yield [[...stepPath, "namespace"], "must be a namespace name"];
+  if (step.show !== undefined && !(isNonEmptyString(step.show) && mapKeyOf(step.show)))
+    yield [[...stepPath, "show"], "must name an object on the map, such as deployment/web -n shop"];
+  if (!isNonEmptyString(step.solution))
+    yield [[...stepPath, "solution"], "must contain the commands that solve the step"];
+  for (const key of ["also", "wrong", "partial"]) {
+    if (step[key] !== undefined && !isCommandList(step[key])) yield [[...stepPath, key], "must be a list of commands"];
+  }
+  if (!Array.isArray(step.checks) || step.checks.length === 0)
+    yield [[...stepPath, "checks"], "must be a list of checks"];
+}
+
+function* validateCheck(check: LabFields, checkPath: LabFieldPath): Generator<LabProblem> {
+  yield* unknownFields(check, CHECK_FIELDS, checkPath);
+  if (!isNonEmptyString(check.name)) yield [[...checkPath, "name"], "is missing"];
+  if (check.quiet !== undefined && typeof check.quiet !== "boolean")
+    yield [[...checkPath, "quiet"], "must be true or false"];
+
+  const hasGet = isNonEmptyString(check.get);
+  const hasRun = isNonEmptyString(check.run);
+  const hasExpectedResult = hasGet ? isNonEmptyString(check.holds) : check.prints !== undefined;
+  if ((hasGet && hasRun) || (!hasGet && !hasRun))
+    yield [checkPath, "must have either get and holds, or run and prints"];
+  else if (!hasExpectedResult)
+    yield [checkPath, `has no expected result: ${check.get ? "holds" : "prints"} is missing`];
+}
+
+/** Yields the problems of a lab. Validation stops at the first step or check that is not a mapping. */
+function* validateLab(lab: LabFields): Generator<LabProblem> {
+  yield* validateLabFields(lab);
+  const { steps } = lab;
   if (!Array.isArray(steps) || steps.length === 0) return yield [["steps"], "must be a list of steps"];
+
   for (const [i, step] of steps.entries()) {
     const stepPath = ["steps", i];
     if (!isMapping(step)) return yield [stepPath, "must be a mapping"];
-    yield* unknownFields(step, STEP_FIELDS, stepPath);
-    if (step.points !== undefined && !(Number(step.points) > 0)) yield [[...stepPath, "points"], "must be a number"];
-    if (step.namespace !== undefined && !/^[a-z0-9-]{1,63}$/.test(String(step.namespace)))
-      yield [[...stepPath, "namespace"], "must be a namespace name"];
-    if (step.show !== undefined && !(isNonEmptyString(step.show) && mapKeyOf(step.show)))
-      yield [[...stepPath, "show"], "must name an object on the map, such as deployment/web -n shop"];
-    if (!isNonEmptyString(step.solution))
-      yield [[...stepPath, "solution"], "must contain the commands that solve the step"];
-    for (const key of ["also", "wrong", "partial"])
-      if (step[key] !== undefined && !(Array.isArray(step[key]) && step[key].every(isNonEmptyString)))
-        yield [[...stepPath, key], "must be a list of commands"];
-    if (!Array.isArray(step.checks) || step.checks.length === 0)
-      yield [[...stepPath, "checks"], "must be a list of checks"];
-    for (const [j, check] of (Array.isArray(step.checks) ? step.checks : []).entries()) {
+    yield* validateStepFields(step, stepPath);
+
+    const checks: unknown[] = Array.isArray(step.checks) ? step.checks : [];
+    for (const [j, check] of checks.entries()) {
       const checkPath = [...stepPath, "checks", j];
       if (!isMapping(check)) return yield [checkPath, "must be a mapping"];
-      yield* unknownFields(check, CHECK_FIELDS, checkPath);
-      if (!isNonEmptyString(check.name)) yield [[...checkPath, "name"], "is missing"];
-      if (check.quiet !== undefined && typeof check.quiet !== "boolean")
-        yield [[...checkPath, "quiet"], "must be true or false"];
-      const hasGet = isNonEmptyString(check.get);
-      const hasRun = isNonEmptyString(check.run);
-      const hasExpectedResult = hasGet ? isNonEmptyString(check.holds) : check.prints !== undefined;
-      if ((hasGet && hasRun) || (!hasGet && !hasRun))
-        yield [checkPath, "must have either get and holds, or run and prints"];
-      else if (!hasExpectedResult)
-        yield [checkPath, `has no expected result: ${check.get ? "holds" : "prints"} is missing`];
+      yield* validateCheck(check, checkPath);
     }
   }
 }
@@ -148,13 +172,18 @@ function* validateLab(lab: LabFields): Generator<LabProblem> {
 /** Returns a field's offset in the YAML source. For a missing field, returns its nearest ancestor's offset. */
 function offsetOf(document: Document, field: LabFieldPath): number {
   if (field.length === 0) return document.contents?.range?.[0] ?? 0;
-  const parent = document.getIn(field.slice(0, -1), true);
+  const parentPath = field.slice(0, -1);
+  // Scalars are needed as nodes, because plain values have no position.
+  const keepScalarNodes = true;
+  const parent = document.getIn(parentPath, keepScalarNodes);
   const node = isMap(parent)
     ? parent.items.find(({ key }) => isScalar(key) && String(key.value) === field.at(-1))?.key
-    : document.getIn(field, true);
-  return (isNode(node) ? node.range?.[0] : undefined) ?? offsetOf(document, field.slice(0, -1));
+    : document.getIn(field, keepScalarNodes);
+  const offset = isNode(node) ? node.range?.[0] : undefined;
+  return offset ?? offsetOf(document, parentPath);
 }
 
+/** Formats a path, such as `steps[0].checks`. */
 const formatField = (field: LabFieldPath): string =>
   field
     .map((part, i) => {
@@ -180,9 +209,11 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
   const document = parseDocument(text, { lineCounter, prettyErrors: false });
   const withLine = (offset: number, message: string): string =>
     `lab.yaml, line ${lineCounter.linePos(offset).line}: ${message}`;
-  // later syntax errors usually follow from the first
+
+  // Report only the first syntax error, because later ones usually follow from it.
   const [error] = document.errors;
   if (error) return { mistakes: [withLine(error.pos[0], error.message)] };
+
   const mistakes: string[] = [];
   visit(document, {
     Alias(_, alias) {
@@ -191,6 +222,7 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
     },
   });
   if (mistakes.length > 0) return { mistakes };
+
   keepPrintsAsText(document);
   const fields: unknown = document.toJS();
   if (!isMapping(fields)) return { mistakes: [withLine(offsetOf(document, []), "must be a mapping")] };
@@ -202,10 +234,23 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
 /** Reports the steps and sections that a translation lacks. */
 function* findMissingTexts({ steps }: Pick<Lab, "steps">, texts: LabTexts): Generator<string> {
   if (texts.steps.length !== steps.length) yield `has ${texts.steps.length} steps, but lab.yaml has ${steps.length}`;
-  for (const [i, { checks }] of steps.entries())
-    for (const { name } of checks)
-      if (texts.steps[i] && !texts.steps[i].missing.has(name))
-        yield `step ${i + 1} has no "### Missing: ${name}" section`;
+  for (const [i, { checks }] of steps.entries()) {
+    const failureMessages = texts.steps[i]?.missing;
+    if (!failureMessages) continue;
+    for (const { name } of checks) {
+      if (!failureMessages.has(name)) yield `step ${i + 1} has no "### Missing: ${name}" section`;
+    }
+  }
+}
+
+/** Reads en.md and its translations, by their two-letter language code. */
+async function readTranslations(folder: string): Promise<Map<string, LabTexts>> {
+  const texts = new Map<string, LabTexts>();
+  for (const file of (await readdir(folder)).sort()) {
+    const language = /^([a-z]{2})\.md$/.exec(file)?.[1];
+    if (language) texts.set(language, parseLabTexts(await readTextFile(path.join(folder, file))));
+  }
+  return texts;
 }
 
 /** Reads and validates a lab. Throws a UserError that lists all problems. */
@@ -216,15 +261,15 @@ export async function readLab(folder: string): Promise<Lab> {
   });
   const { fields, mistakes } = parseDefinition(text);
   const lab = fields as Pick<Lab, "level" | "minutes" | "order" | "exam" | "steps">;
-  const texts = new Map<string, LabTexts>();
-  for (const file of (await readdir(folder)).sort()) {
-    const language = /^([a-z]{2})\.md$/.exec(file)?.[1];
-    if (language) texts.set(language, parseLabTexts(await readTextFile(path.join(folder, file))));
-  }
+
+  const texts = await readTranslations(folder);
   if (texts.size === 0) mistakes.push("en.md is missing");
-  if (mistakes.length === 0)
-    for (const [language, translation] of texts)
+  if (mistakes.length === 0) {
+    for (const [language, translation] of texts) {
       for (const missing of findMissingTexts(lab, translation)) mistakes.push(`${language}.md: ${missing}`);
+    }
+  }
+
   if (mistakes.length > 0)
     throw new UserError([`${folder} is not a valid lab:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
   const { level, minutes, order, exam, steps } = lab;
@@ -239,7 +284,7 @@ const isLab = (folder: string): boolean => existsSync(path.join(folder, "lab.yam
 /** Finds a built-in lab by its name, or any lab by its folder. */
 export async function findLab(name: string): Promise<Lab> {
   const folder = path.resolve(name);
-  // earlier releases shipped the lessons as labs/NAME, and scripts may still use that path
+  // Earlier releases shipped the lessons as labs/NAME, and scripts may still use that path.
   const relocatedFolders =
     path.dirname(folder) === path.dirname(LESSONS) ? [path.join(LESSONS, path.basename(folder))] : [];
   const found = [path.join(LESSONS, name), folder, ...relocatedFolders].find(isLab);

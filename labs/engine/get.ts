@@ -19,7 +19,9 @@ export interface GetRequest {
   readonly namespace?: string;
   /** Set by `--all-namespaces`. */
   readonly everywhere?: true;
+  /** The label selector. */
   readonly labels?: string;
+  /** The field selector. */
   readonly fields?: string;
 }
 
@@ -31,27 +33,37 @@ const FLAGS: Readonly<Record<string, (value: string) => Partial<GetRequest>>> = 
   "--field-selector": (fields) => ({ fields }),
 };
 
+/** Matches arguments without quotes or other characters that are special to a shell. */
+const PLAIN_ARGUMENTS = /^[\w\s./=,:-]+$/;
+
+/** Splits `--flag=value`. Any other word is returned as a flag without a value. */
+function splitFlag(word: string): { flag: string; value?: string } {
+  const match = /^(--[\w-]+)=(.+)$/.exec(word);
+  return match ? { flag: match[1], value: match[2] } : { flag: word };
+}
+
 /**
  * Parses `kubectl get` arguments. Returns undefined if they need the real kubectl, as for several objects or types,
  * quotes or other flags.
  */
 export function parseGetArgs(text: string): GetRequest | undefined {
-  if (!/^[\w\s./=,:-]+$/.test(text)) return undefined;
+  if (!PLAIN_ARGUMENTS.test(text)) return undefined;
   const words = text.trim().split(/\s+/);
   const positionals: string[] = [];
   const request: Partial<GetRequest> = {};
   while (words.length > 0) {
     const word = words.shift() as string;
-    const [flag, value] = /^(--[\w-]+)=(.+)$/.exec(word)?.slice(1) ?? [word];
+    const { flag, value } = splitFlag(word);
     if (word === "-A" || word === "--all-namespaces") Object.assign(request, { everywhere: true });
     else if (!word.startsWith("-")) positionals.push(...word.split("/"));
     else if (Object.hasOwn(FLAGS, flag)) Object.assign(request, FLAGS[flag](value ?? words.shift() ?? ""));
     else return undefined;
   }
+
   const [type, name] = positionals;
-  return !type || positionals.length > 2 || positionals.some((part) => part === "" || part.includes(","))
-    ? undefined
-    : { ...request, type, ...(name ? { name } : {}) };
+  if (!type || positionals.length > 2) return undefined;
+  if (positionals.some((part) => part === "" || part.includes(","))) return undefined;
+  return { ...request, type, ...(name ? { name } : {}) };
 }
 
 const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
@@ -61,8 +73,8 @@ async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
   const kinds: ServedKind[] = [];
   for (const root of ["/api", "/apis"]) {
     const { body } = await api.ask("GET", root, undefined, undefined, DISCOVERY);
-    for (const { metadata, versions } of body.items ?? [])
-      for (const { version, resources = [] } of versions)
+    for (const { metadata, versions } of body.items ?? []) {
+      for (const { version, resources = [] } of versions) {
         for (const { resource, singularResource, shortNames, scope, responseKind } of resources)
           kinds.push({
             group: metadata?.name ?? "",
@@ -73,6 +85,8 @@ async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
             kind: responseKind.kind,
             isNamespaced: scope === "Namespaced",
           });
+      }
+    }
   }
   return kinds;
 }
@@ -95,6 +109,7 @@ async function getOneType(api: ClusterApi, text: string): Promise<GetResult | un
   const request = parseGetArgs(text);
   const kind = request && kindNamed(await discoverKinds(api), request.type);
   if (!kind) return undefined;
+
   const apiVersion = kind.group ? `${kind.group}/${kind.version}` : kind.version;
   const namespace = kind.isNamespaced && !request.everywhere ? `/namespaces/${request.namespace ?? api.namespace}` : "";
   const collection = `${kind.group ? "/apis" : "/api"}/${apiVersion}${namespace}/${kind.resource}`;
@@ -104,10 +119,9 @@ async function getOneType(api: ClusterApi, text: string): Promise<GetResult | un
     request.name ? `${collection}/${request.name}` : `${collection}?${selection}`,
   );
   if (code !== 200) return { error: `Error from server (${body.reason}): ${body.message}` };
-  // as in kubectl's lists, each object has its kind and apiVersion
-  return {
-    object: request.name
-      ? body
-      : { ...body, items: body.items.map((item: object) => ({ apiVersion, kind: kind.kind, ...item })) },
-  };
+  if (request.name) return { object: body };
+
+  // As in kubectl's lists, each object has its kind and apiVersion.
+  const items = body.items.map((item: object) => ({ apiVersion, kind: kind.kind, ...item }));
+  return { object: { ...body, items } };
 }

@@ -19,6 +19,7 @@ export interface LabTexts {
 }
 
 interface Section {
+  /** The heading's level: 1 for `#`, up to 3 for `###`. */
   readonly depth: number;
   readonly title: string;
   readonly text: string;
@@ -49,26 +50,46 @@ function splitSections(text: string): Section[] {
   });
 }
 
+/** The texts of a step while they are being parsed. */
+interface StepTextsDraft {
+  title: string;
+  text: string;
+  hints: string[];
+  why?: string;
+  missing: Map<string, string>;
+}
+
+const formatSubsection = ({ title, text }: Section): string => `\n\n### ${title}\n\n${text}`;
+
 /**
- * Parses a lab's Markdown. `### Hint`, `### Why` and `### Missing: NAME` are special sections. Other third-level
- * headings are part of the step's text.
+ * Adds a third-level section to a step. `### Hint`, `### Why` and `### Missing: NAME` are special sections. Any other
+ * becomes part of the step's text.
  */
+function addSubsection(step: StepTextsDraft, section: Section): void {
+  const checkName = /^Missing: *(.+)$/.exec(section.title)?.[1];
+  if (checkName) step.missing.set(checkName, section.text);
+  else if (section.title === "Hint") step.hints.push(section.text);
+  else if (section.title === "Why") step.why = section.text;
+  else step.text += formatSubsection(section);
+}
+
+/** Parses a lab's Markdown, in which `#` is the lab's title and each `##` starts a step. */
 export function parseLabTexts(text: string): LabTexts {
-  const steps: { title: string; text: string; hints: string[]; why?: string; missing: Map<string, string> }[] = [];
+  const steps: StepTextsDraft[] = [];
   let title = "";
   let intro = "";
   for (const section of splitSections(text)) {
     const step = steps.at(-1);
-    if (section.depth === 1) [title, intro] = [section.title, section.text];
-    else if (section.depth === 2)
+    if (section.depth === 1) {
+      title = section.title;
+      intro = section.text;
+    } else if (section.depth === 2) {
       steps.push({ title: section.title, text: section.text, hints: [], missing: new Map() });
-    else if (step) {
-      const [, name] = /^Missing: *(.+)$/.exec(section.title) ?? [];
-      if (name) step.missing.set(name, section.text);
-      else if (section.title === "Hint") step.hints.push(section.text);
-      else if (section.title === "Why") step.why = section.text;
-      else step.text += `\n\n### ${section.title}\n\n${section.text}`;
-    } else intro += `\n\n### ${section.title}\n\n${section.text}`;
+    } else if (step) {
+      addSubsection(step, section);
+    } else {
+      intro += formatSubsection(section);
+    }
   }
   return { title, intro, steps };
 }

@@ -37,14 +37,8 @@ export function hasImpersonationHeaders(headers: object): boolean {
   return false;
 }
 
-/** Parses the impersonation headers from Node's `rawHeaders` list. Throws a 400 if the user name is missing. */
-export function parseImpersonatedUser(rawHeaders: readonly string[]): UserInfo | undefined {
-  // `rawHeaders` alternates names and values.
-  const values = (headerName: string): string[] =>
-    rawHeaders.filter((_, i) => i % 2 === 1 && rawHeaders[i - 1]?.toLowerCase() === headerName);
-  const name = values("impersonate-user")[0] ?? "";
-  const uid = values("impersonate-uid")[0] ?? "";
-  const groups = values("impersonate-group");
+/** Collects the values of the `Impersonate-Extra-<key>` headers. Returns undefined if there are none. */
+function parseExtraHeaders(rawHeaders: readonly string[]): UserExtra | undefined {
   const extraByKey = new Map<string, string[]>();
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const header = rawHeaders[i].toLowerCase();
@@ -54,13 +48,22 @@ export function parseImpersonatedUser(rawHeaders: readonly string[]): UserInfo |
     if (existingValues) existingValues.push(rawHeaders[i + 1]);
     else extraByKey.set(key, [rawHeaders[i + 1]]);
   }
-  const extra: UserExtra = Object.fromEntries(extraByKey);
-  const hasExtra = extraByKey.size > 0;
-  if (name) return { name, ...(uid ? { uid } : {}), groups, ...(hasExtra ? { extra } : {}) };
-  if (!uid && !groups.length && !hasExtra) return undefined;
-  const error = badRequest(
-    `requested ${formatGoUser(uid, groups, hasExtra ? extra : undefined)} without impersonating a user name`,
-  );
+  return extraByKey.size > 0 ? Object.fromEntries(extraByKey) : undefined;
+}
+
+/** Parses the impersonation headers from Node's `rawHeaders` list. Throws a 400 if the user name is missing. */
+export function parseImpersonatedUser(rawHeaders: readonly string[]): UserInfo | undefined {
+  // `rawHeaders` alternates names and values.
+  const values = (headerName: string): string[] =>
+    rawHeaders.filter((_, i) => i % 2 === 1 && rawHeaders[i - 1]?.toLowerCase() === headerName);
+  const name = values("impersonate-user")[0] ?? "";
+  const uid = values("impersonate-uid")[0] ?? "";
+  const groups = values("impersonate-group");
+  const extra = parseExtraHeaders(rawHeaders);
+  if (name) return { name, ...(uid ? { uid } : {}), groups, ...(extra ? { extra } : {}) };
+  if (!uid && !groups.length && !extra) return undefined;
+
+  const error = badRequest(`requested ${formatGoUser(uid, groups, extra)} without impersonating a user name`);
   throw new ApiError(error.status, NO_SNIFF);
 }
 
@@ -76,12 +79,12 @@ function decodeExtraKey(key: string): string {
 function formatGoUser(uid: string, groups: readonly string[], extra: UserExtra | undefined): string {
   const list = (values: readonly string[]): string =>
     values.length ? `[]string{${values.map(quote).join(", ")}}` : "[]string(nil)";
-  const map = extra
-    ? `{${Object.keys(extra)
-        .sort()
-        .map((key) => `${quote(key)}:${list(extra[key])}`)
-        .join(", ")}}`
-    : "(nil)";
+  let map = "(nil)";
+  if (extra) {
+    const keys = Object.keys(extra).sort();
+    const entries = keys.map((key) => `${quote(key)}:${list(extra[key])}`);
+    map = `{${entries.join(", ")}}`;
+  }
   return `&user.DefaultInfo{Name:"", UID:${quote(uid)}, Groups:${list(groups)}, Extra:map[string][]string${map}}`;
 }
 
@@ -126,126 +129,138 @@ export function createImpersonation(
   const lastModeByUser = new Map<string, ImpersonationMode>();
   return (attributes, target) => {
     const lastMode = lastModeByUser.get(attributes.user.name);
-    let firstError: unknown;
-    for (const mode of lastMode ? [lastMode, ...MODES.filter((mode) => mode !== lastMode)] : MODES) {
-      if (!mode.applies(target, attributes.user)) continue;
-      try {
-        const user = authorizeImpersonation(authorizer, mode.name, attributes, target);
-        if (lastModeByUser.size >= MAX_REMEMBERED_USERS) lastModeByUser.clear();
-        lastModeByUser.set(attributes.user.name, mode);
-        return { user, constraint: mode.name && `impersonate:${mode.name}` };
-      } catch (error) {
-        if (!(error instanceof ApiError)) throw error;
-        firstError ??= error;
-      }
-    }
-    throw firstError;
+    const modes = lastMode ? [lastMode, ...MODES.filter((mode) => mode !== lastMode)] : MODES;
+    const { user, mode } = tryModes(modes, authorizer, attributes, target);
+    if (lastModeByUser.size >= MAX_REMEMBERED_USERS) lastModeByUser.clear();
+    lastModeByUser.set(attributes.user.name, mode);
+    return { user, constraint: mode.name && `impersonate:${mode.name}` };
   };
 }
 
-/** Checks one mode: returns the impersonated user, or throws a 403. */
-function authorizeImpersonation(
+/**
+ * Returns the first mode that allows the impersonation, and the resulting user. Throws the first error if none does.
+ */
+function tryModes(
+  modes: readonly ImpersonationMode[],
   authorizer: Authorizer,
-  mode: string,
   attributes: AuthorizationAttributes,
   target: UserInfo,
-): UserInfo {
-  const requirePermission = (attributes: AuthorizationAttributes): void => {
-    const { allowed, reason } = authorizer.authorize(attributes);
-    if (!allowed) throw forbiddenStatusError(attributes, reason);
-  };
-  const isConstrained = mode !== "";
-  if (isConstrained) requirePermission({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
-  const permission = (
-    resource: string,
-    name: string,
-    overrides: Partial<ResourceAttributes> = {},
-  ): ResourceAttributes => ({
-    user: attributes.user,
-    verb: isConstrained ? `impersonate:${mode}` : "impersonate",
-    group: "authentication.k8s.io",
-    resource,
-    subresource: "",
-    namespace: "",
-    name,
-    ...overrides,
-  });
-  // legacy impersonation looks up users, groups and service accounts in the core API group
-  const legacyOverrides = isConstrained ? {} : { group: "" };
-
-  const account = splitServiceAccountUsername(target.name);
-  const node = isConstrained ? parseNodeUsername(target.name) : undefined;
-  if (account)
-    requirePermission(
-      permission("serviceaccounts", account.name, { ...legacyOverrides, namespace: account.namespace }),
-    );
-  else if (node !== undefined) requirePermission(permission("nodes", mode === "associated-node" ? "*" : node));
-  else requirePermission(permission("users", target.name, legacyOverrides));
-  if (target.uid) requirePermission(permission("uids", target.uid));
-  checkGroups(target.groups, isConstrained, (name) => permission("groups", name, legacyOverrides), requirePermission);
-  checkExtra(
-    target.extra ?? {},
-    isConstrained,
-    (name, subresource) => permission("userextras", name, { subresource }),
-    requirePermission,
-  );
-
-  let { groups } = target;
-  if (node !== undefined) groups = ["system:nodes"];
-  else if (account && !groups.length)
-    groups = ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`];
-  let requiredGroup: string | undefined;
-  if (target.name === ANONYMOUS) requiredGroup = UNAUTHENTICATED;
-  else if (!groups.includes(UNAUTHENTICATED)) requiredGroup = AUTHENTICATED;
-  return requiredGroup && !groups.includes(requiredGroup)
-    ? { ...target, groups: [...groups, requiredGroup] }
-    : { ...target, groups };
+): { mode: ImpersonationMode; user: UserInfo } {
+  let firstError: unknown;
+  for (const mode of modes) {
+    if (!mode.applies(target, attributes.user)) continue;
+    try {
+      return { mode, user: new ImpersonationCheck(authorizer, mode.name, attributes).authorize(target) };
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      firstError ??= error;
+    }
+  }
+  throw firstError;
 }
 
-const passesCheck = (
-  requirePermission: (attributes: AuthorizationAttributes) => void,
-  attributes: AuthorizationAttributes,
-): boolean => {
-  try {
-    requirePermission(attributes);
-    return true;
-  } catch {
-    return false;
-  }
-};
+/** Checks the permissions that a request needs for one impersonation mode. */
+class ImpersonationCheck {
+  private readonly isConstrained: boolean;
 
-function checkGroups(
-  groups: readonly string[],
-  constrained: boolean,
-  permission: (name: string) => AuthorizationAttributes,
-  requirePermission: (attributes: AuthorizationAttributes) => void,
-): void {
-  if (constrained) {
-    if (groups.includes(""))
-      throw forbiddenStatusError(permission(""), "impersonating the empty string group is not allowed");
-    if (groups.includes(PRIVILEGED_GROUP))
-      throw forbiddenStatusError(permission(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
-    if (groups.length >= WILDCARD_CHECK_THRESHOLD && passesCheck(requirePermission, permission("*"))) return;
+  constructor(
+    private readonly authorizer: Authorizer,
+    private readonly mode: string,
+    private readonly request: AuthorizationAttributes,
+  ) {
+    this.isConstrained = mode !== "";
   }
-  for (const group of groups) requirePermission(permission(group));
+
+  /** Returns the impersonated user, or throws a 403. */
+  authorize(target: UserInfo): UserInfo {
+    const { mode, request, isConstrained } = this;
+    if (isConstrained) this.requirePermission({ ...request, verb: `impersonate-on:${mode}:${request.verb}` });
+
+    const account = splitServiceAccountUsername(target.name);
+    const node = isConstrained ? parseNodeUsername(target.name) : undefined;
+    if (account)
+      this.requirePermission(this.permission("serviceaccounts", account.name, { namespace: account.namespace }));
+    else if (node !== undefined)
+      this.requirePermission(this.permission("nodes", mode === "associated-node" ? "*" : node));
+    else this.requirePermission(this.permission("users", target.name));
+
+    if (target.uid) this.requirePermission(this.permission("uids", target.uid));
+    this.checkGroups(target.groups);
+    this.checkExtra(target.extra ?? {});
+
+    let { groups } = target;
+    if (node !== undefined) groups = ["system:nodes"];
+    else if (account && !groups.length)
+      groups = ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`];
+    return { ...target, groups: withAuthenticationGroup(target.name, groups) };
+  }
+
+  private checkGroups(groups: readonly string[]): void {
+    const permission = (name: string): ResourceAttributes => this.permission("groups", name);
+    if (this.isConstrained) {
+      if (groups.includes(""))
+        throw forbiddenStatusError(permission(""), "impersonating the empty string group is not allowed");
+      if (groups.includes(PRIVILEGED_GROUP))
+        throw forbiddenStatusError(
+          permission(PRIVILEGED_GROUP),
+          "impersonating the system:masters group is not allowed",
+        );
+      if (groups.length >= WILDCARD_CHECK_THRESHOLD && this.isAllowed(permission("*"))) return;
+    }
+    for (const group of groups) this.requirePermission(permission(group));
+  }
+
+  private checkExtra(extra: Readonly<Record<string, readonly string[]>>): void {
+    const permission = (key: string, value: string): ResourceAttributes =>
+      this.permission("userextras", value, { subresource: key });
+    const entries = Object.entries(extra);
+    if (this.isConstrained && entries.length) {
+      const error = validateExtra(entries);
+      if (error) throw forbiddenStatusError(permission("", ""), error);
+      const valueCount = entries.reduce((sum, [, values]) => sum + values.length, 0);
+      const triesWildcard = entries.length >= WILDCARD_CHECK_THRESHOLD || valueCount >= WILDCARD_CHECK_THRESHOLD;
+      if (triesWildcard && this.isAllowed(permission("*", "*"))) return;
+    }
+    for (const [key, values] of entries) {
+      for (const value of values) this.requirePermission(permission(key, value));
+    }
+  }
+
+  /** Describes the permission to impersonate one attribute of a user, such as a group. */
+  private permission(resource: string, name: string, { namespace = "", subresource = "" } = {}): ResourceAttributes {
+    // Legacy impersonation looks up users, groups and service accounts in the core API group.
+    const isCoreGroup = !this.isConstrained && ["users", "groups", "serviceaccounts"].includes(resource);
+    return {
+      user: this.request.user,
+      verb: this.isConstrained ? `impersonate:${this.mode}` : "impersonate",
+      group: isCoreGroup ? "" : "authentication.k8s.io",
+      resource,
+      subresource,
+      namespace,
+      name,
+    };
+  }
+
+  private requirePermission(permission: AuthorizationAttributes): void {
+    const { allowed, reason } = this.authorizer.authorize(permission);
+    if (!allowed) throw forbiddenStatusError(permission, reason);
+  }
+
+  private isAllowed(permission: AuthorizationAttributes): boolean {
+    try {
+      this.requirePermission(permission);
+      return true;
+    } catch {
+      return false;
+    }
+  }
 }
 
-function checkExtra(
-  extra: Readonly<Record<string, readonly string[]>>,
-  constrained: boolean,
-  permission: (name: string, key: string) => AuthorizationAttributes,
-  requirePermission: (attributes: AuthorizationAttributes) => void,
-): void {
-  const entries = Object.entries(extra);
-  if (constrained && entries.length) {
-    const error = validateExtra(entries);
-    if (error) throw forbiddenStatusError(permission("", ""), error);
-    const triesWildcard =
-      entries.length >= WILDCARD_CHECK_THRESHOLD ||
-      entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
-    if (triesWildcard && passesCheck(requirePermission, permission("*", "*"))) return;
-  }
-  for (const [key, values] of entries) for (const value of values) requirePermission(permission(value, key));
+/** Adds the group that marks a user as authenticated or unauthenticated, unless `groups` already settles that. */
+function withAuthenticationGroup(username: string, groups: UserInfo["groups"]): UserInfo["groups"] {
+  if (groups.includes(UNAUTHENTICATED)) return groups;
+  const requiredGroup = username === ANONYMOUS ? UNAUTHENTICATED : AUTHENTICATED;
+  return groups.includes(requiredGroup) ? groups : [...groups, requiredGroup];
 }
 
 /**
@@ -275,7 +290,8 @@ export function splitServiceAccountUsername(
   const parts = username.split(":");
   if (parts.length !== 4 || !username.startsWith("system:serviceaccount:")) return undefined;
   const [, , namespace = "", name = ""] = parts;
-  return isDNS1123Subdomain(name).length || isDNS1123Label(namespace).length ? undefined : { namespace, name };
+  const hasErrors = isDNS1123Subdomain(name).length > 0 || isDNS1123Label(namespace).length > 0;
+  return hasErrors ? undefined : { namespace, name };
 }
 
 function parseNodeUsername(username: string): string | undefined {

@@ -19,7 +19,7 @@ import { loadOnce } from "./lazy.js";
 import { decodeForRelease } from "./run.js";
 import { jsonTypeName } from "./specials.js";
 
-// loaded only for clients that use these formats
+// These modules are loaded only when a client uses their format.
 const loadProtobuf = loadOnce(() => import("./protobuf/body.js"));
 const loadYaml = loadOnce(() => import("./yaml.js"));
 
@@ -60,34 +60,40 @@ export const expectKind = (kind: Kind): ExpectedType => ({
 const GO_TYPE_META_STRUCT =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
+/** A parsed JSON or YAML document of any type. */
+interface UntypedBodyDocument {
+  /** The top-level fields, or undefined if the document is not an object. */
+  entries(): readonly (readonly [string, ExactJson])[] | undefined;
+  readonly value: ExactJson;
+}
+
+/** Matches a key against `kind` and `apiVersion`, ignoring case. The length check avoids lowercasing other keys. */
+function typeMetaFieldOf(key: string): "apiVersion" | "kind" | undefined {
+  if (key.length === "kind".length && key.toLowerCase() === "kind") return "kind";
+  if (key.length === "apiversion".length && key.toLowerCase() === "apiversion") return "apiVersion";
+  return undefined;
+}
+
 /**
  * Reads apiVersion and kind before the rest of the body. Field names are case-insensitive. Source: serializer/json
  * SimpleMetaFactory.
  */
-function interpretTypeMeta(text: {
-  entries(): readonly (readonly [string, ExactJson])[] | undefined;
-  readonly value: ExactJson;
-}): GroupVersionKind {
-  const typeMeta = { apiVersion: "", kind: "" };
+function interpretTypeMeta(text: UntypedBodyDocument): GroupVersionKind {
   const fail = (cause: string): DecodeError => new DecodeError(`couldn't get version/kind; json parse error: ${cause}`);
   const entries = text.entries();
   if (!entries && text.value !== null)
     throw fail(
       `json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${GO_TYPE_META_STRUCT}`,
     );
-  let firstError: DecodeError | undefined;
+
+  const typeMeta = { apiVersion: "", kind: "" };
   for (const [key, value] of entries ?? []) {
-    let field: "apiVersion" | "kind" | undefined;
-    if (key.length === 4 && key.toLowerCase() === "kind") field = "kind";
-    else if (key.length === 10 && key.toLowerCase() === "apiversion") field = "apiVersion";
+    const field = typeMetaFieldOf(key);
     if (!field || value === null || value === undefined) continue;
-    if (typeof value === "string") typeMeta[field] = value;
-    else
-      firstError ??= fail(
-        `json: cannot unmarshal ${jsonTypeName(value)} into Go struct field .${field} of type string`,
-      );
+    if (typeof value !== "string")
+      throw fail(`json: cannot unmarshal ${jsonTypeName(value)} into Go struct field .${field} of type string`);
+    typeMeta[field] = value;
   }
-  if (firstError) throw firstError;
   const { group, version } = groupVersion(typeMeta.apiVersion);
   return { group, version, kind: typeMeta.kind };
 }
@@ -136,48 +142,70 @@ export async function decodeBody(
   options: BodyOptions = {},
 ): Promise<DecodedBody> {
   const { release = DEFAULT_RELEASE } = options;
-  let gvk: GroupVersionKind | undefined;
+  let source: BodySource;
+  let gvk: GroupVersionKind;
   try {
-    let source: BodySource;
     if (options.protobuf) source = await protobufSource(body);
     else if (options.yaml) source = await yamlSource(body);
     else source = jsonSource(body);
-    const missingFieldError = (field: string): DecodeError =>
-      new DecodeError(`Object '${field}' is missing in '${body.toString("utf8")}'`);
-    let decoded: ReturnType<BodySource["decode"]>;
-    if (expected.schema.builtIn) {
-      gvk = source.gvk(expected);
-      if (gvk.version === "") throw missingFieldError("apiVersion");
-      const bodyType = gvk;
-      decoded = decodeForRelease(release, () => source.decode(resolveSchema(bodyType, expected), bodyType));
-      checkConvertible(gvk, expected);
-    } else {
-      // a custom object must state its own kind and apiVersion
-      const declaredGvk = source.gvk(EMPTY_GVK);
-      if (declaredGvk.kind === "") throw missingFieldError("Kind");
-      gvk = declaredGvk;
-      decoded = source.decode(expected.schema, gvk);
-    }
-    const strictErrors = [...source.strictErrors, ...decoded.strictErrors];
-    if (options.strict && strictErrors.length > 0)
-      throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
-    const accepted = expected.accepts?.includes(apiVersionText(gvk)) ?? false;
-    if (accepted || (gvk.group === expected.group && gvk.version === expected.version))
-      return {
-        object: options.protobuf ? withoutUnknownFields(release, expected.schema, decoded.object) : decoded.object,
-        strictErrors,
-        gvk,
-      };
+    gvk = expected.schema.builtIn ? source.gvk(expected) : declaredCustomType(source, body);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    if (!gvk)
-      throw new DecodeError(
-        `the object provided is unrecognized (must be of type ${expected.kind}): ${error.message} (${summarizeBody(body)})`,
-      );
+    throw new DecodeError(
+      `the object provided is unrecognized (must be of type ${expected.kind}): ${error.message} (${summarizeBody(body)})`,
+    );
+  }
+
+  let decoded: DecodedBody;
+  try {
+    if (expected.schema.builtIn && gvk.version === "") throw missingFieldError("apiVersion", body);
+    decoded = decodeSource(source, gvk, expected, options);
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
     throw new DecodeError(
       `${gvk.kind} in version ${quote(gvk.version)} cannot be handled as a ${expected.kind}: ${error.message}`,
     );
   }
+
+  checkApiVersion(gvk, expected);
+  if (!options.protobuf) return decoded;
+  return { ...decoded, object: withoutUnknownFields(release, expected.schema, decoded.object) };
+}
+
+const missingFieldError = (field: string, body: Buffer): DecodeError =>
+  new DecodeError(`Object '${field}' is missing in '${body.toString("utf8")}'`);
+
+/** Returns the type that a custom object declares. Its kind and apiVersion have no defaults. */
+function declaredCustomType(source: BodySource, body: Buffer): GroupVersionKind {
+  const gvk = source.gvk(EMPTY_GVK);
+  if (gvk.kind === "") throw missingFieldError("Kind", body);
+  return gvk;
+}
+
+function decodeSource(
+  source: BodySource,
+  gvk: GroupVersionKind,
+  expected: ExpectedType,
+  options: BodyOptions,
+): DecodedBody {
+  const { release = DEFAULT_RELEASE } = options;
+  let decoded: ReturnType<BodySource["decode"]>;
+  if (expected.schema.builtIn) {
+    decoded = decodeForRelease(release, () => source.decode(resolveSchema(gvk, expected), gvk));
+    checkConvertible(gvk, expected);
+  } else {
+    decoded = source.decode(expected.schema, gvk);
+  }
+
+  const strictErrors = [...source.strictErrors, ...decoded.strictErrors];
+  if (options.strict && strictErrors.length > 0)
+    throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
+  return { object: decoded.object, strictErrors, gvk };
+}
+
+function checkApiVersion(gvk: GroupVersionKind, expected: ExpectedType): void {
+  if (gvk.group === expected.group && gvk.version === expected.version) return;
+  if (expected.accepts?.includes(apiVersionText(gvk))) return;
   throw new DecodeError(
     `the API version in the data (${apiVersionText(gvk)}) does not match the expected API version (${apiVersionText(expected)})`,
   );
@@ -257,12 +285,10 @@ function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchem
 function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
   const bodyPackage = internalPackage(gvk.group);
   // A Scale from the `apps` group is accepted too, because each API group once had its own Scale kind.
-  const isExpectedKind =
-    gvk.kind === expected.kind &&
-    (bodyPackage === internalPackage(expected.group) ||
-      bodyPackage === "extensions" ||
-      (gvk.kind === "Scale" && bodyPackage === "apps"));
-  if (!isExpectedKind)
+  const isOldScale = gvk.kind === "Scale" && bodyPackage === "apps";
+  const isCompatibleGroup =
+    bodyPackage === internalPackage(expected.group) || bodyPackage === "extensions" || isOldScale;
+  if (gvk.kind !== expected.kind || !isCompatibleGroup)
     throw new DecodeError(
       `converting (${gvk.version}.${gvk.kind}) to (${internalPackage(expected.group)}.${expected.kind}): unknown conversion`,
     );
@@ -274,7 +300,7 @@ function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
  * whose fields have no JSON names. Source: handlers patcher, runtime.DecodeInto.
  */
 export function checkPatched(value: unknown, expected: ExpectedType): "versioned" | "internal" {
-  // a custom object is accepted with any type here; its validation checks the type
+  // A custom object is accepted with any type here, because its validation checks the type.
   if (!expected.schema.builtIn) return "versioned";
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   const gvk = interpretTypeMeta({
@@ -288,7 +314,7 @@ export function checkPatched(value: unknown, expected: ExpectedType): "versioned
     throw new DecodeError(
       `no kind ${quote(kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`,
     );
-  // another version of the same group is decoded into the same type
+  // Another version of the same group is decoded into the same type.
   checkConvertible({ ...gvk, kind }, expected);
   return "versioned";
 }

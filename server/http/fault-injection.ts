@@ -37,15 +37,14 @@ export async function serveWithFaults(
   serve: (server: DispatchServices) => Promise<void>,
 ): Promise<void> {
   const { path, request, reply } = resourceRequest;
-  const pathTarget = getFaultTarget(resourceRequest);
+  const { kinds } = server.services;
+  let target = getFaultTarget(resourceRequest);
   // The path of a create request has no object name, so read it from the body.
-  const kind =
-    pathTarget.verb === "create" && pathTarget.name === ""
-      ? server.services.kinds.find(path.group, path.version, path.resource)
-      : undefined;
-  const target = kind
-    ? { ...pathTarget, name: await auditBodyAndReadName(request, kind, server.services.kinds.release) }
-    : pathTarget;
+  if (target.verb === "create" && target.name === "") {
+    const kind = kinds.find(path.group, path.version, path.resource);
+    if (kind) target = { ...target, name: await auditBodyAndReadName(request, kind, kinds.release) };
+  }
+
   const triggered = faults.choose(target);
   if (!triggered) return serve(server);
   const { fault, revision } = triggered.effect;
@@ -55,10 +54,24 @@ export async function serveWithFaults(
     const store = createStaleStore(server.services.store, revision);
     return serve({ ...server, services: { ...server.services, store }, hit: triggered, resume: store.resume });
   }
-  const response = fault.committed ? await bufferResponse(reply, () => serve(server), triggered) : undefined;
-  // the response was streamed, so the fault cannot apply
+  return disruptResponse(triggered, target, server, reply, () => serve(server));
+}
+
+/** Applies a fault that delays the response, replaces it with an error, or resets the connection. */
+async function disruptResponse(
+  triggered: TriggeredRequestFault,
+  target: FaultTarget,
+  server: DispatchServices,
+  reply: FastifyReply,
+  serve: () => Promise<void>,
+): Promise<void> {
+  const { request } = reply;
+  const { fault } = triggered.effect;
+  const response = fault.committed ? await bufferResponse(reply, serve, triggered) : undefined;
+  // The response was streamed, so the fault cannot apply.
   if (fault.committed && !response) return;
   annotateFault(request, triggered);
+
   if (fault.delay !== undefined) {
     const { delay } = fault;
     const wait = (): Promise<boolean> => pause(server.clock, parseDelay(delay), reply);
@@ -66,12 +79,13 @@ export async function serveWithFaults(
     const isStillConnected = await (waitExternal ? waitExternal(wait) : wait());
     if (!isStillConnected) return void reply.hijack();
   }
+
   if (fault.error !== undefined) return sendFaultError(fault, target, reply);
   if (fault.reset) {
     reply.hijack();
     return resetConnection(request.raw.socket);
   }
-  return response ? response.send() : serve(server);
+  return response ? response.send() : serve();
 }
 
 const DECODE_ONLY_CONTEXT: RequestContext = {
@@ -93,7 +107,7 @@ async function auditBodyAndReadName(request: FastifyRequest, kind: Kind, release
     auditObject(request, kind, object, release);
     return object.metadata.name ?? "";
   } catch {
-    // the handler reports an invalid body
+    // The handler reports an invalid body.
     return "";
   }
 }
@@ -132,6 +146,7 @@ export function registerWatch(
   output: PausableOutput,
   onGone: () => void,
 ): () => void {
+  /** The "silent" or stale fault that is keeping events from this watch. */
   let silencingFaultId: string | undefined;
   const watch: OpenWatch = {
     get target() {
@@ -185,7 +200,7 @@ async function bufferResponse(
   triggered: TriggeredRequestFault,
 ): Promise<BufferedResponse | undefined> {
   const { send } = reply;
-  const headers = new Set(Object.keys(reply.getHeaders()));
+  const originalHeaderNames = new Set(Object.keys(reply.getHeaders()));
   let body: { readonly payload: unknown } | undefined;
   reply.send = (payload) => {
     body = { payload };
@@ -199,12 +214,15 @@ async function bufferResponse(
   } finally {
     reply.send = send;
   }
+
   if (!body) {
     triggered.undo();
     return undefined;
   }
+
+  // Hold back the handler's headers too, so that they do not appear in a fault's error response.
   const { payload } = body;
-  const addedHeaders = Object.entries(reply.getHeaders()).filter(([name]) => !headers.has(name));
+  const addedHeaders = Object.entries(reply.getHeaders()).filter(([name]) => !originalHeaderNames.has(name));
   for (const [name] of addedHeaders) reply.removeHeader(name);
   return {
     send() {

@@ -75,10 +75,12 @@ export function negotiate(header: string | undefined, options: EndpointRestricti
   const cached = cache.get(header) ?? [];
   const variant = restrictionsKey(options);
   if (cached[variant]) return cached[variant];
+
   let produces: readonly string[] = MEDIA;
   if (options.watchable) produces = [...MEDIA, ...STREAMS];
   else if (options.plain) produces = ["text/plain", ...MEDIA];
   if (options.routed !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
+
   const accepted = selectMediaType(header, options);
   if (!accepted) throw notAcceptable(MEDIA);
   cached[variant] = accepted;
@@ -95,29 +97,43 @@ function matchAny({ type, subtype }: AcceptClause): readonly MediaType[] {
   });
 }
 
+const PROTOBUF: MediaType = "application/vnd.kubernetes.protobuf";
+
+function supportsStream(mediaType: MediaType, stream: string): boolean {
+  return stream === "watch" && mediaType !== "application/yaml";
+}
+
 /**
- * Picks the first Accept clause that the endpoint can satisfy. Source: negotiation.acceptMediaTypeOptions,
- * RequestScope.AllowsMediaTypeTransform: a Table is JSON or YAML.
+ * Checks the conversion that a clause asks for, if any. Returns undefined if the endpoint cannot provide the result in
+ * this media type.
  */
-function selectMediaType(
-  header: string,
+function selectRepresentation(
+  mediaType: MediaType,
+  { params }: AcceptClause,
   { transforms = true, protobuf = true, tables = true }: EndpointRestrictions,
 ): NegotiatedMediaType | undefined {
+  const { as: kind, g: group, v: version } = params;
+  const wantsConversion = kind !== undefined || group !== undefined || version !== undefined;
+  if (!wantsConversion) return mediaType === PROTOBUF && !protobuf ? undefined : { mediaType };
+
+  if (!transforms || kind === undefined || !TRANSFORMS.has(kind)) return undefined;
+  if (group !== "meta.k8s.io" || (version !== "v1" && version !== "v1beta1")) return undefined;
+  // A Table is JSON or YAML. Source: RequestScope.AllowsMediaTypeTransform.
+  if (kind === "Table" && (mediaType === PROTOBUF || !tables)) return undefined;
+  return { mediaType, as: kind as Transform, version };
+}
+
+/** Picks the first Accept clause that the endpoint can satisfy. Source: negotiation.acceptMediaTypeOptions. */
+function selectMediaType(header: string, restrictions: EndpointRestrictions): NegotiatedMediaType | undefined {
   for (const clause of parseAccept(header)) {
+    const { stream, sv: serverVersion } = clause.params;
+    // Asking for a server version is not supported.
+    if (serverVersion) continue;
+    const pretty = clause.params.pretty === "1" ? { pretty: true } : {};
     for (const mediaType of matchAny(clause)) {
-      // `as`, `g` and `v` are the kind, group and version to convert to. `sv` asks for a server version, which is not
-      // supported.
-      const { as, g, v, stream, sv } = clause.params;
-      const isProtobuf = mediaType === "application/vnd.kubernetes.protobuf";
-      if (sv || (stream && (stream !== "watch" || mediaType === "application/yaml"))) continue;
-      const pretty = clause.params.pretty === "1" ? { pretty: true } : {};
-      if (as === undefined && g === undefined && v === undefined) {
-        if (isProtobuf && !protobuf) continue;
-        return { mediaType, ...pretty };
-      }
-      if (!transforms || ((isProtobuf || !tables) && as === "Table")) continue;
-      if (as !== undefined && TRANSFORMS.has(as) && g === "meta.k8s.io" && (v === "v1" || v === "v1beta1"))
-        return { mediaType, as: as as Transform, version: v, ...pretty };
+      if (stream && !supportsStream(mediaType, stream)) continue;
+      const selected = selectRepresentation(mediaType, clause, restrictions);
+      if (selected) return { ...selected, ...pretty };
     }
   }
   return undefined;
@@ -133,8 +149,8 @@ export function negotiateAggregated(header: string | undefined): NegotiatedMedia
   for (const clause of parseAccept(header)) {
     const [mediaType] = matchAny(clause);
     if (!mediaType) continue;
-    const { as, g, v } = clause.params;
-    if (as === "APIGroupDiscoveryList" && g === "apidiscovery.k8s.io" && v === "v2")
+    const { as: kind, g: group, v: version } = clause.params;
+    if (kind === "APIGroupDiscoveryList" && group === "apidiscovery.k8s.io" && version === "v2")
       return { mediaType, parameters: ";g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList" };
   }
   return undefined;

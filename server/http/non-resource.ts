@@ -26,6 +26,7 @@ import { ZPages } from "./zpages.js";
 
 export interface NonResourceRequest {
   readonly pathname: string;
+  /** The segments of the path. */
   readonly parts: readonly string[];
   readonly query: URLSearchParams;
   readonly request: FastifyRequest;
@@ -55,7 +56,7 @@ export interface NonResourceOptions {
    * different address.
    */
   address(socket?: Socket): string;
-  /** Whether the cluster has started: then readyz answers 200. */
+  /** Whether the cluster has started, in which case /readyz answers 200. */
   ready(): boolean;
   /** The flags with which kube-apiserver would behave like this server. */
   flags?(): Readonly<Record<string, string>>;
@@ -86,32 +87,23 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
     paths: () => listRootPaths(options),
     flags: options.flags ?? (() => ({})),
   });
+
   return async (call) => {
-    const { parts, reply, request, pathname } = call;
-    const [head = "", second, third] = parts;
-    if (pathname.startsWith("//") || (NO_TRAILING_SLASH.has(head) && pathname.endsWith("/")))
-      return plainNotFound(reply);
+    const { parts, reply, pathname } = call;
+    const [head = "", second] = parts;
+    if (hasExtraSlash(pathname, head)) return plainNotFound(reply);
     switch (head) {
       case "healthz":
       case "livez":
       case "readyz":
         return health.serve(head, call);
       case "statusz":
-        return parts.length > 1 || !release.features.ComponentStatusz ? plainNotFound(reply) : pages.status(call);
       case "flagz":
-        return parts.length > 1 || !release.features.ComponentFlagz ? plainNotFound(reply) : pages.flags(call);
+        return serveZPage(options, pages, call);
       case "version":
-        if (parts.length > 1) throw unknownResource();
-        if (request.method !== "GET") throw methodNotSupported();
-        if (!routeAccepts(request.headers.accept, JSON_ONLY)) throw routeNotAcceptable(JSON_ONLY);
-        return sendRawJson(reply, versionInfo(release));
+        return serveVersion(options, call);
       case "metrics":
-        if (parts.length === 2 && second === "slis") return health.serveMetrics(call);
-        if (parts.length > 1) return plainNotFound(reply);
-        reply
-          .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
-          .send(options.serverMetrics.text(options.flows) + (options.metrics?.() ?? ""));
-        return;
+        return serveMetrics(options, health, call);
       case "debug":
         return second === "api_priority_and_fairness" ? serveFlowControlDump(options.flows, call) : pprof(call);
       case "mockube":
@@ -132,12 +124,45 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
         if (parts.length > 1) return plainNotFound(reply);
         return sendRawJson(reply, { paths: listRootPaths(options) });
       case "api":
+        return serveCoreDiscovery(options, call);
       case "apis":
-        return serveDiscovery(options, call, head, second, third);
+        return serveGroupDiscovery(options, call);
       default:
         return plainNotFound(reply);
     }
   };
+}
+
+const hasExtraSlash = (pathname: string, firstSegment: string): boolean =>
+  pathname.startsWith("//") || (NO_TRAILING_SLASH.has(firstSegment) && pathname.endsWith("/"));
+
+/** Serves /statusz and /flagz, if their feature gates are on. */
+async function serveZPage({ services }: NonResourceOptions, pages: ZPages, call: NonResourceRequest): Promise<void> {
+  const { features } = services.kinds.release;
+  const page = call.parts.join("/");
+  if (page === "statusz" && features.ComponentStatusz) return pages.status(call);
+  if (page === "flagz" && features.ComponentFlagz) return pages.flags(call);
+  return plainNotFound(call.reply);
+}
+
+function serveVersion({ services }: NonResourceOptions, { parts, request, reply }: NonResourceRequest): void {
+  if (parts.length > 1) throw unknownResource();
+  if (request.method !== "GET") throw methodNotSupported();
+  if (!routeAccepts(request.headers.accept, JSON_ONLY)) throw routeNotAcceptable(JSON_ONLY);
+  sendRawJson(reply, versionInfo(services.kinds.release));
+}
+
+async function serveMetrics(
+  options: NonResourceOptions,
+  health: ServerHealth,
+  call: NonResourceRequest,
+): Promise<void> {
+  const { parts, reply } = call;
+  if (parts.length === 2 && parts[1] === "slis") return health.serveMetrics(call);
+  if (parts.length > 1) return plainNotFound(reply);
+  reply
+    .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
+    .send(options.serverMetrics.text(options.flows) + (options.metrics?.() ?? ""));
 }
 
 /**
@@ -157,51 +182,76 @@ async function serveOpenIdDocument(
   reply.header("content-type", types[0]).header("cache-control", "public, max-age=3600").send(Buffer.from(document));
 }
 
-/**
- * Serves `/api[/<version>]` and `/apis[/<group>[/<version>]]`. `head`, `second` and `third` are the path's segments.
- */
-async function serveDiscovery(
-  options: NonResourceOptions,
-  call: NonResourceRequest,
-  head: "api" | "apis",
-  second: string | undefined,
-  third: string | undefined,
-): Promise<void> {
+const CORE_GROUP = "";
+
+/** Serves `/api[/<version>]`. */
+async function serveCoreDiscovery(options: NonResourceOptions, call: NonResourceRequest): Promise<void> {
+  const { request, reply } = call;
+  const { accept } = request.headers;
+  const { kinds } = options.services;
+  const [, version] = call.parts;
+  if (version !== undefined) return serveResourceList(kinds, call, CORE_GROUP, version);
+  if (request.method !== "GET") throw methodNotSupported();
+
+  const aggregatedType = negotiateAggregated(accept);
+  if (aggregatedType) {
+    const groups = kinds.groups.filter(({ name }) => name === CORE_GROUP);
+    return serveAggregatedDiscovery(options, call, groups, aggregatedType);
+  }
+  const accepted = negotiate(accept, { transforms: false });
+  return sendValue(reply, apiVersions(options.address(request.raw.socket)), accepted);
+}
+
+/** Serves `/apis[/<group>[/<version>]]`. */
+async function serveGroupDiscovery(options: NonResourceOptions, call: NonResourceRequest): Promise<void> {
   const { request, reply } = call;
   const { accept } = request.headers;
   const { kinds, store } = options.services;
+  const [, groupName, version] = call.parts;
+  if (version !== undefined) return serveResourceList(kinds, call, groupName, version);
+
   // Upstream's aggregator serves `/apis` and `/apis/<group>` directly, for any HTTP method. The other paths go through
   // its router, which checks the method and the Accept header.
-  const routed = head === "api" || third !== undefined;
-  if (routed && second === undefined && request.method !== "GET") throw methodNotSupported();
-  if (second === undefined) {
-    const aggregatedType = negotiateAggregated(accept);
-    if (aggregatedType) {
-      const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
-      // `/api` lists only the core group, and `/apis` all the others.
-      const listedGroups = groups.filter((group) => (head === "api" ? group.name === "" : group.name !== ""));
-      const remote = await discoverAggregated(options.aggregator, kinds, listedGroups);
-      return sendAggregated(call, aggregateDiscovery(listedGroups, kinds.all, remote), aggregatedType);
-    }
-    const accepted = negotiate(accept, { transforms: false, routed });
-    return sendValue(
-      reply,
-      head === "api"
-        ? apiVersions(options.address(request.raw.socket))
-        : apiGroupList(registeredGroups(kinds, store, "plain")),
-      accepted,
-    );
+  const restrictions = { transforms: false, routed: false };
+  if (groupName !== undefined) {
+    const group = registeredGroups(kinds, store, "plain").find(({ name }) => name === groupName);
+    return group ? sendValue(reply, apiGroup(group), negotiate(accept, restrictions)) : plainNotFound(reply);
   }
-  const version = head === "api" ? second : third;
-  const candidateGroups = version === undefined ? registeredGroups(kinds, store, "plain") : kinds.groups;
-  const group = candidateGroups.find((group) => group.name === (head === "api" ? "" : second));
+
+  const aggregatedType = negotiateAggregated(accept);
+  if (aggregatedType) {
+    const groups = registeredGroups(kinds, store, "aggregated").filter(({ name }) => name !== CORE_GROUP);
+    return serveAggregatedDiscovery(options, call, groups, aggregatedType);
+  }
+  const accepted = negotiate(accept, restrictions);
+  return sendValue(reply, apiGroupList(registeredGroups(kinds, store, "plain")), accepted);
+}
+
+async function serveAggregatedDiscovery(
+  { aggregator, services: { kinds } }: NonResourceOptions,
+  call: NonResourceRequest,
+  groups: readonly ApiGroup[],
+  accepted: NegotiatedMediaType,
+): Promise<void> {
+  const remote = await discoverAggregated(aggregator, kinds, groups);
+  return sendAggregated(call, aggregateDiscovery(groups, kinds.all, remote), accepted);
+}
+
+async function serveResourceList(
+  kinds: KindCatalogue,
+  { request, reply }: NonResourceRequest,
+  groupName: string,
+  version: string,
+): Promise<void> {
+  const group = kinds.groups.find(({ name }) => name === groupName);
   if (!group) return plainNotFound(reply);
-  if (version === undefined) return sendValue(reply, apiGroup(group), negotiate(accept, { transforms: false, routed }));
   if (!group.versions.includes(version)) {
     if (!kinds.isBuiltInGroup(group.name)) return plainNotFound(reply);
     throw unknownResource();
   }
   if (request.method !== "GET") throw methodNotSupported();
+
+  const { accept } = request.headers;
   const versionKinds = kinds.all.filter((kind) => kind.group === group.name && kind.version === version);
   return sendValue(reply, resourceList(group.name, version, versionKinds), negotiate(accept, { transforms: false }));
 }
@@ -246,8 +296,9 @@ async function sendAggregated(
 
 function listRootPaths(options: NonResourceOptions): string[] {
   const paths = ["/api", "/api/v1", "/apis", "/apis/"];
-  for (const group of options.services.kinds.groups)
-    if (group.name) paths.push(`/apis/${group.name}`, ...group.versions.map((value) => `/apis/${group.name}/${value}`));
+  for (const { name, versions } of options.services.kinds.groups) {
+    if (name !== CORE_GROUP) paths.push(`/apis/${name}`, ...versions.map((version) => `/apis/${name}/${version}`));
+  }
   if (options.openId?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
   if (options.services.kinds.release.features.ComponentFlagz) paths.push("/flagz");
   if (options.services.kinds.release.features.ComponentStatusz) paths.push("/statusz");

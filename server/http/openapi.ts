@@ -3,7 +3,7 @@ import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { AggregatedOpenApi, Aggregator } from "../aggregation/index.js";
 import type { NonResourceHandler } from "./non-resource.js";
-import type { OpenApiDocuments } from "./openapi/documents.js";
+import type { createOpenApiDocuments, OpenApiDocuments } from "./openapi/documents.js";
 import type { RenderedDocument } from "./openapi/rendered.js";
 import { plainNotFound } from "./plain-text.js";
 
@@ -20,6 +20,30 @@ interface MergedOpenApi {
  */
 const documentsByKinds = new WeakMap<readonly Kind[], OpenApiDocuments>();
 
+const sameItems = <T>(a: readonly T[], b: readonly T[]): boolean =>
+  a.length === b.length && a.every((item, i) => item === b[i]);
+
+/** The current OpenAPI documents of one server. */
+class ServerOpenApiCache {
+  private local: OpenApiDocuments | undefined;
+  private merged: MergedOpenApi | undefined;
+
+  /** Returns the documents of the server's own kinds. `create` is a parameter because its module is loaded lazily. */
+  localDocuments({ all, release }: KindCatalogue, create: typeof createOpenApiDocuments): OpenApiDocuments {
+    this.local = documentsByKinds.get(all) ?? create(all, { before: this.local, release });
+    documentsByKinds.set(all, this.local);
+    return this.local;
+  }
+
+  /** Merges aggregated APIs into the local v2 document. The result is reused until an input changes. */
+  withAggregatedApis(local: RenderedDocument, aggregated: readonly AggregatedOpenApi[]): Promise<RenderedDocument> {
+    if (aggregated.length === 0) return Promise.resolve(local);
+    if (this.merged?.local !== local || !sameItems(this.merged.aggregated, aggregated))
+      this.merged = { local, aggregated, document: merge(local, aggregated) };
+    return this.merged.document;
+  }
+}
+
 /**
  * Serves /openapi/v2 and /openapi/v3, including aggregated APIs. The generator is loaded on the first request. When
  * kinds change, only the affected documents are rebuilt.
@@ -28,42 +52,23 @@ export function openApiHandler(
   kinds: KindCatalogue,
   aggregator?: Pick<Aggregator, "openApiDocuments" | "serve">,
 ): NonResourceHandler {
-  let cached: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
-  let merged: MergedOpenApi | undefined;
-  // Merges aggregated APIs into the local v2 document. The result is reused until an input changes.
-  const withAggregatedApis = (
-    local: RenderedDocument,
-    others: readonly AggregatedOpenApi[],
-  ): Promise<RenderedDocument> => {
-    if (others.length === 0) return Promise.resolve(local);
-    const hasSameInputs =
-      merged?.local === local &&
-      merged.aggregated.length === others.length &&
-      others.every((other, i) => merged?.aggregated[i] === other);
-    if (!merged || !hasSameInputs) merged = { local, aggregated: others, document: merge(local, others) };
-    return merged.document;
-  };
+  const cache = new ServerOpenApiCache();
   return async (call) => {
     const [, version] = call.parts;
     const { pathname, reply } = call;
     const isOpenApiPath = version === "v2" ? pathname === "/openapi/v2" : version === "v3";
     if (!isOpenApiPath) return plainNotFound(reply);
-    const [{ createOpenApiDocuments }, { serveIndex, serveV2, serveV3 }] = await Promise.all([
+
+    const [generator, { serveIndex, serveV2, serveV3 }] = await Promise.all([
       import("./openapi/documents.js"),
       import("./openapi/serve.js"),
     ]);
     const aggregated = await Promise.all(aggregator?.openApiDocuments() ?? []);
-    if (cached?.kinds !== kinds.all) {
-      const documents =
-        documentsByKinds.get(kinds.all) ??
-        createOpenApiDocuments(kinds.all, { before: cached?.documents, release: kinds.release });
-      documentsByKinds.set(kinds.all, documents);
-      cached = { kinds: kinds.all, documents };
-    }
-    const { documents } = cached;
-    if (version === "v2") return serveV2(() => withAggregatedApis(documents.v2(), aggregated), call);
+    const documents = cache.localDocuments(kinds, generator.createOpenApiDocuments);
+    if (version === "v2") return serveV2(() => cache.withAggregatedApis(documents.v2(), aggregated), call);
     if (pathname === "/openapi/v3")
       return serveIndex(documents, new Map(aggregated.flatMap(({ urls }) => [...urls])), call);
+
     const name = pathname.slice("/openapi/v3/".length);
     // A local document takes precedence over an aggregated API's document of the same name.
     const other = documents.v3(name) ? undefined : aggregated.find(({ urls }) => urls.has(name));

@@ -50,6 +50,17 @@ export const modifyInTransaction = <T extends ApiObject>(
   edit: Edit<T>,
 ): void => mutateInTransaction(services, ctx, target, editToChange(ctx, target, edit));
 
+/**
+ * For a status update, makes `copy` share the top-level fields that the edit left unchanged, so that comparisons can
+ * skip them by identity.
+ */
+function shareUnchangedFields(copy: Unstructured, edited: Unstructured, current: Unstructured | undefined): void {
+  for (const name in copy) {
+    if (name === "metadata" || name === "status") continue;
+    if (edited[name] === current?.[name]) copy[name] = edited[name];
+  }
+}
+
 function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): ObjectChange {
   const { kind, subresource } = target;
   return {
@@ -57,21 +68,15 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
     transform(current: Unstructured | undefined, services) {
       const next: Unstructured | undefined = edit(current as ApiObject);
       if (!next || next === current) return current as ApiObject;
-      // If a status update leaves the spec unchanged, the spec is neither copied nor defaulted. The loop below restores
-      // it.
+
+      // If a status update leaves the spec unchanged, the spec is neither copied nor defaulted. `shareUnchangedFields`
+      // restores the spec.
       const skipsSpec = subresource === "status" && kind.defaultsWithoutSpec && next.spec === current?.spec;
-      // copy first, because `next` may share parts with `current` and later steps edit in place
+      // Copy first, because `next` may share parts with `current`, and later steps edit in place.
       const object: Unstructured = copyToEdit(skipsSpec ? { ...next, spec: undefined } : next);
       if (skipsSpec) kind.defaultsWithoutSpec?.(object);
       else kind.defaults?.(object, services.kinds.release, services.now());
-      // For a status update, reuse the unchanged top-level fields of `current`, so that comparisons can skip them by
-      // identity.
-      if (subresource === "status") {
-        for (const name in object) {
-          if (name === "metadata" || name === "status") continue;
-          if (next[name] === current?.[name]) object[name] = next[name];
-        }
-      }
+      if (subresource === "status") shareUnchangedFields(object, next, current);
       return trackUpdate(services, ctx, target, current, object);
     },
   };

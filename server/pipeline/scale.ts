@@ -1,6 +1,7 @@
 import { scale as scaleKind, validateScale } from "../../api/kinds/autoscaling/scale/index.js";
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import type { Scale } from "../../api/kinds/schema/api/autoscaling.v1.js";
 import { cloneJson } from "../../api/machinery/exact.js";
 import { collectErrors, quote } from "../../api/machinery/field.js";
@@ -37,7 +38,7 @@ function toScale(kind: Kind, object: ApiObject): Scale {
   };
 }
 
-/** Source: ScaleREST.Get of pkg/registry/apps. */
+/** Handles GET on /scale. Source: ScaleREST.Get of pkg/registry/apps. */
 export function getScale(services: Services, target: RequestTarget): VerbResponse<Scale> {
   const { object } = get(services, target);
   const scale = toScale(target.kind, object);
@@ -91,6 +92,7 @@ export async function writeScale(
       const oldScale = toScale(kind, live);
       if (kind.scale?.getReplicas(live) === undefined) oldScale.spec = { replicas: NO_REPLICAS };
       oldScale.metadata.managedFields = toScaleManagedFields(live.metadata.managedFields, paths);
+
       const updated = change.next(oldScale, attempt) as Scale;
       const { uid } = updated.metadata;
       ensureNamespace(updated, kind, target.namespace);
@@ -99,6 +101,7 @@ export async function writeScale(
       if (change.isApply) scale = updated;
       else if (tracksOwnership(kind, oldScale)) scale = updateScaleManagers(attempt, ctx, oldScale, updated);
       else scale = withoutManagedFields(updated);
+
       const { namespace, subresource } = target;
       const attributes: AdmissionAttributes = {
         operation: "UPDATE",
@@ -112,29 +115,15 @@ export async function writeScale(
       };
       attempt.admission.admit(attributes, ctx, attempt);
       dedupOwnerReferences(scale, ctx, true);
-      const replicas = scale.spec?.replicas ?? 0;
-      // Only the Scale of a built-in kind is validated here. A custom object is validated later as a whole, so errors
-      // name its own replicas field.
-      if (kind.schema.builtIn) {
-        const errors = collectErrors(() => validateScale(scale, services.kinds.release));
-        if (errors.length > 0) throw invalid(SCALE_KIND, target.name, errors);
-      } else if (replicas === NO_REPLICAS)
-        throw badRequest(`the spec replicas field ${quote(formatReplicasPath(kind))} cannot be empty`);
+      validateUpdatedScale(scale, target, services.kinds.release);
       if (uid && uid !== live.metadata.uid)
         throw conflict(
           { group: kind.group, resource: `${kind.resource}/scale` },
           target.name,
           `Precondition failed: UID in precondition: ${uid}, UID in object meta: ${live.metadata.uid}`,
         );
-      const object = cloneJson(live);
-      // An update of a custom object requires a resourceVersion. If the Scale has none, use the current one, as
-      // upstream does.
-      object.metadata.resourceVersion =
-        scale.metadata.resourceVersion || (kind.schema.builtIn ? undefined : live.metadata.resourceVersion);
-      kind.scale?.setReplicas(object, replicas);
-      // Setting the replicas may have created their parent field. Apply that field's defaults, as upstream does when it
-      // reads the object from storage.
-      if (!kind.schema.builtIn) kind.readBack?.(object);
+
+      const object = withReplicasOf(scale, live, kind);
       object.metadata.managedFields = fromScaleManagedFields(
         live.metadata.managedFields,
         scale.metadata.managedFields,
@@ -145,6 +134,33 @@ export async function writeScale(
     },
   });
   return objectResponse(200, toScale(kind, response.object));
+}
+
+/**
+ * Throws if the Scale of a built-in kind is invalid. For a custom kind, only requires the replicas to be set: the
+ * object is validated later as a whole, so that errors name its own replicas field.
+ */
+function validateUpdatedScale(scale: Scale, { kind, name }: RequestTarget, release: Release): void {
+  if (kind.schema.builtIn) {
+    const errors = collectErrors(() => validateScale(scale, release));
+    if (errors.length > 0) throw invalid(SCALE_KIND, name, errors);
+  } else if (scale.spec?.replicas === NO_REPLICAS) {
+    throw badRequest(`the spec replicas field ${quote(formatReplicasPath(kind))} cannot be empty`);
+  }
+}
+
+/** Returns a copy of the object with the Scale's replicas and resourceVersion. */
+function withReplicasOf(scale: Scale, live: ApiObject, kind: Kind): ApiObject {
+  const object = cloneJson(live);
+  // An update of a custom object requires a resourceVersion. If the Scale has none, use the current one, as
+  // upstream does.
+  object.metadata.resourceVersion =
+    scale.metadata.resourceVersion || (kind.schema.builtIn ? undefined : live.metadata.resourceVersion);
+  kind.scale?.setReplicas(object, scale.spec?.replicas ?? 0);
+  // Setting the replicas may have created their parent field. Apply that field's defaults, as upstream does when it
+  // reads the object from storage.
+  if (!kind.schema.builtIn) kind.readBack?.(object);
+  return object;
 }
 
 const withoutManagedFields = (scale: Scale): Scale => ({

@@ -44,6 +44,9 @@ export interface ActiveWatch extends Watcher {
   afterDelivery(run: () => void): void;
 }
 
+const collectionPrefix = (kind: Kind, namespace: string): string =>
+  storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
+
 /**
  * Starts a watch. With resourceVersion "" or "0", or sendInitialEvents, existing objects are sent as ADDED. Any other
  * version, even a future one, resumes from there. A compacted version throws 410. Objects that stop matching are sent
@@ -56,14 +59,17 @@ export function watch(
   parameters: WatchParameters,
   sink: WatchSink,
 ): ActiveWatch {
-  const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
+  const prefix = collectionPrefix(kind, namespace);
   const { resourceVersion } = parameters;
   const requestedRevision = parseResourceVersion(resourceVersion, bareError);
   const sendsInitialState = parameters.sendInitialEvents ?? requestedRevision === 0;
   if (parameters.sendInitialEvents && requestedRevision > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
+
+  // A conversion webhook is asynchronous, so deliveries go through a queue that keeps their order.
   const queue = sink.reader && usesConversionWebhook(kind) ? new WatchConversionQueue(sink.reader) : undefined;
   const runInOrder = (run: () => void, bytes = 0): void => (queue ? queue.add({ run, bytes }) : run());
+
   let after = requestedRevision;
   if (sendsInitialState || requestedRevision === 0) {
     const snapshot = services.store.list(prefix);
@@ -71,6 +77,7 @@ export function watch(
     if (sendsInitialState) runInOrder(() => sendInitialState(kind, selection, snapshot.entries, sink));
     if (parameters.sendInitialEvents) runInOrder(() => sink.initialEventsEnd(snapshot.revision));
   }
+
   try {
     const onEvents = (events: readonly StoreEvent[]): void =>
       runInOrder(() => deliver(kind, selection, events, sink), queue && eventsSize(events));
@@ -98,7 +105,7 @@ const eventsSize = (events: readonly StoreEvent[]): number =>
 function sendInitialState(kind: Kind, selection: Selection, entries: readonly KeyValue[], sink: WatchSink): void {
   ensureConverted(entries, kind);
   const items = initialEvents(kind, selection, entries);
-  // evaluate eagerly, because converted objects may later be evicted from the cache
+  // Evaluate eagerly, because converted objects may later be evicted from the cache.
   sink.items(usesConversionWebhook(kind) ? [...items].values() : items);
 }
 
@@ -113,7 +120,10 @@ function* initialEvents(
   }
 }
 
-/** Source: watchCache: "too old resource version: %d (%d)"; etcd3 interpretWatchError. */
+/**
+ * Builds the 410 for a watch from a compacted revision. Source: watchCache: "too old resource version: %d (%d)"; etcd3
+ * interpretWatchError.
+ */
 const tooOldError = (kind: Kind, { requested, compacted }: CompactedError): ApiError =>
   kind.uncached
     ? expired("The resourceVersion for the provided watch is too old.")
@@ -140,8 +150,13 @@ function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[]
 const entriesToConvert = (events: readonly StoreEvent[], selection: Selection): KeyValue[] =>
   events.flatMap(({ entry, previous }) => (selection.everything || !previous ? [entry] : [entry, previous]));
 
+function watchTypeOf(event: StoreEvent): WatchItem["type"] {
+  if (event.type === "delete") return "DELETED";
+  return event.previous ? "MODIFIED" : "ADDED";
+}
+
 const toWatchItem = (kind: Kind, event: StoreEvent): WatchItem => ({
-  type: event.type === "delete" ? "DELETED" : event.previous ? "MODIFIED" : "ADDED",
+  type: watchTypeOf(event),
   entry: toServedEntry(event.entry, kind),
   encoded: event.encoded,
 });
@@ -150,26 +165,24 @@ const toWatchItem = (kind: Kind, event: StoreEvent): WatchItem => ({
 function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): WatchItem | undefined {
   const matchedBefore = event.previous !== undefined && selection.matches(decodeEntry(event.previous, kind));
   if (event.type === "delete") return matchedBefore ? toWatchItem(kind, event) : undefined;
+
   const matchesNow = selection.matches(decodeEntry(event.entry, kind));
-  // The shared encoding contains the event type, so it is unusable if the selector turns MODIFIED into ADDED.
-  const changesType = event.previous !== undefined && !matchedBefore;
-  const sharedEncoding = changesType ? undefined : event.encoded;
-  if (matchesNow)
-    return {
-      type: matchedBefore ? "MODIFIED" : "ADDED",
-      entry: toServedEntry(event.entry, kind),
-      encoded: sharedEncoding,
-    };
-  if (!matchedBefore) return undefined;
-  // The object stopped matching: report its previous state as DELETED, at the new revision.
-  const last = event.previous;
+  if (!matchesNow) return matchedBefore ? leftSelectionItem(kind, event.previous, event.revision) : undefined;
+  if (matchedBefore || event.previous === undefined) return toWatchItem(kind, event);
+  // The object has started to match, so MODIFIED becomes ADDED. The shared encoding contains the event type, and cannot
+  // be used.
+  return { type: "ADDED", entry: toServedEntry(event.entry, kind), encoded: undefined };
+}
+
+/** Reports an object that has stopped matching as DELETED, with its `last` matching state at the new revision. */
+function leftSelectionItem(kind: Kind, last: KeyValue, revision: number): WatchItem {
   // Built-in objects are re-encoded in their storage version. A stored custom object may have any version, so the
   // watched version is used.
   const encodingKind = kind.schema.builtIn ? storedKind(kind) : kind;
-  const { bytes, memo } = encodeAt(decodeEntry(last, encodingKind), event.revision, encodingKind.schema);
+  const { bytes, memo } = encodeAt(decodeEntry(last, encodingKind), revision, encodingKind.schema);
   const entry: KeyValue = {
     ...last,
-    revision: event.revision,
+    revision,
     bytes: typeof bytes === "string" ? Buffer.from(bytes) : bytes,
     memo,
   };

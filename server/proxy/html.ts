@@ -138,29 +138,43 @@ const decodeCharacterReference = (digits: string): string => {
   return code === 0 || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff) ? "\ufffd" : String.fromCodePoint(code);
 };
 
+const escapeHtml = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
+
+/** A piece of an attribute value: decoded text, or a named entity that was left as it is. */
+interface AttributeValuePart {
+  readonly text: string;
+  readonly isUnknownEntity?: boolean;
+}
+
+function decodeNamedEntity(name: string): AttributeValuePart {
+  return Object.hasOwn(NAMED_ENTITIES, name)
+    ? { text: NAMED_ENTITIES[name] }
+    : { text: `&${name};`, isUnknownEntity: true };
+}
+
+function decodeEntities(value: string): AttributeValuePart[] {
+  const parts: AttributeValuePart[] = [];
+  let position = 0;
+  for (let match = matchAt(ENTITY, value, 0); match; match = matchAt(ENTITY, value, position)) {
+    const [entity, digits, name] = match;
+    parts.push({ text: value.slice(position, match.index) });
+    parts.push(digits ? { text: decodeCharacterReference(digits) } : decodeNamedEntity(name));
+    position = match.index + entity.length;
+  }
+  parts.push({ text: value.slice(position) });
+  return parts;
+}
+
 /**
  * Rewrites and escapes an attribute value as upstream does. Unlike upstream, it leaves named entities such as `&copy;`
  * undecoded.
  */
 function formatAttributeValue(value: string, rewrite: ((url: string) => string) | undefined): string {
-  const input = value.replace(/\r\n?/g, "\n");
-  let areEntitiesKnown = true;
-  // The split yields triples: literal text, a numeric reference, and an entity name.
-  const parts = input.split(ENTITY).map((part, i) => {
-    if (i % 3 === 0 || part === undefined) return part ?? "";
-    if (i % 3 === 1) return decodeCharacterReference(part);
-    const entity = Object.hasOwn(NAMED_ENTITIES, part) ? NAMED_ENTITIES[part] : undefined;
-    areEntitiesKnown &&= entity !== undefined;
-    return entity ?? `&${part};`;
-  });
-  const escapeHtml = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
+  const parts = decodeEntities(value.replace(/\r\n?/g, "\n"));
   // With an unknown entity, the URL is not rewritten, and the entity itself is not escaped.
-  if (!areEntitiesKnown) {
-    // Known entities have been decoded to a single character.
-    const isUnknownEntity = (part: string, i: number): boolean => i % 3 === 2 && part.length > 1;
-    return parts.map((part, i) => (isUnknownEntity(part, i) ? part : escapeHtml(part))).join("");
-  }
-  const text = parts.join("");
+  if (parts.some((part) => part.isUnknownEntity))
+    return parts.map((part) => (part.isUnknownEntity ? part.text : escapeHtml(part.text))).join("");
+  const text = parts.map((part) => part.text).join("");
   return escapeHtml(rewrite ? rewrite(text) : text);
 }
 
@@ -172,33 +186,42 @@ function formatTag({ name, attributes, isSelfClosing }: HtmlTag, rewrite: (url: 
   return `<${name}${serializedAttributes.join("")}${isSelfClosing ? "/" : ""}>`;
 }
 
+/** Matches a comment delimiter, the beginning of a script's start or end tag, or a `<` that starts no tag. */
 const SCRIPT_TOKEN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])`, "gi");
+
+/** The state inside a script: "comment" is after `<!--`, and "nested" is after a `<script>` inside such a comment. */
+type HtmlScriptState = "plain" | "comment" | "nested";
+
+function nextScriptState(state: HtmlScriptState, token: string): HtmlScriptState | "ended" {
+  if (token === "<!--") return state === "plain" ? "comment" : state;
+  if (token === "-->") return "plain";
+  if (token.startsWith("</")) return state === "nested" ? "comment" : "ended";
+  // The token is a lone `<` or a script's start tag. Both matter only in a comment.
+  if (state !== "comment") return state;
+  return token === "<" ? "plain" : "nested";
+}
 
 /** Finds a script's end tag, skipping nested script tags inside HTML comments. Source: Tokenizer.readScript. */
 function findScriptEnd(text: string, start: number): number {
-  // "comment" is after `<!--`, and "nested" is after a `<script>` inside such a comment.
-  let state: "plain" | "comment" | "nested" = "plain";
+  let state: HtmlScriptState = "plain";
   SCRIPT_TOKEN.lastIndex = start;
   for (let token = SCRIPT_TOKEN.exec(text); token; token = SCRIPT_TOKEN.exec(text)) {
-    const [found, slash] = token;
-    if (found === "<!--") {
-      if (state === "plain") state = "comment";
-      // rescan the dashes, which may also start the closing `-->`
-      SCRIPT_TOKEN.lastIndex -= 2;
-    } else if (found === "-->") state = "plain";
-    else if (slash === "/") {
-      if (state !== "nested") return token.index;
-      state = "comment";
-    } else if (slash === "" && state === "comment") state = "nested";
-    else if (found === "<" && state === "comment") state = "plain";
+    const next = nextScriptState(state, token[0]);
+    if (next === "ended") return token.index;
+    state = next;
+    // Rescan the dashes, which may also start the closing `-->`.
+    if (token[0] === "<!--") SCRIPT_TOKEN.lastIndex -= "--".length;
   }
   return text.length;
 }
 
 /**
- * Returns the offset of the end tag of a raw text element, such as `<style>`, or the text's length if there is none.
+ * Returns the offset at which markup resumes after a start tag that ends at `start`. For a raw text element, such as
+ * `<style>`, that is its end tag, or the end of the text if there is none.
  */
-function findRawTextEnd(text: string, name: string, start: number): number {
+function skipRawText(text: string, name: string, start: number): number {
+  if (name === "plaintext") return text.length;
+  if (!RAW_TEXT_ELEMENTS.has(name)) return start;
   if (name === "script") return findScriptEnd(text, start);
   const end = new RegExp(`</${name}[${SPACE}/>]`, "gi");
   return matchAt(end, text, start)?.index ?? text.length;
@@ -210,13 +233,38 @@ const COMMENT_END = /--!?>/g;
 /** Finds the end of text that begins with `<!`, `<?` or `</` and is not a tag. */
 function findCommentEnd(text: string, start: number): number {
   if (text.startsWith("<!--", start)) {
-    const emptyComment = /^<!---?>/.exec(text.slice(start, start + 6));
-    if (emptyComment) return start + emptyComment[0].length;
-    const end = matchAt(COMMENT_END, text, start + 4);
+    const emptyComment = ["<!-->", "<!--->"].find((comment) => text.startsWith(comment, start));
+    if (emptyComment) return start + emptyComment.length;
+    const end = matchAt(COMMENT_END, text, start + "<!--".length);
     return end ? end.index + end[0].length : text.length;
   }
   const end = text.indexOf(">", start + 2);
   return end < 0 ? text.length : end + 1;
+}
+
+const isLetter = (char = ""): boolean => /[A-Za-z]/.test(char);
+
+/**
+ * Rewrites the tag or comment at `start`, and returns the offset after it. Only start tags change. Returns undefined
+ * for an unterminated tag.
+ */
+function rewriteMarkup(
+  text: string,
+  start: number,
+  rewrite: (url: string) => string,
+): { output: string; end: number } | undefined {
+  const isEndTag = text.startsWith("</", start);
+  const nameStart = start + (isEndTag ? "</".length : "<".length);
+  if (!isLetter(text[nameStart])) {
+    const end = findCommentEnd(text, start);
+    return { output: text.slice(start, end), end };
+  }
+
+  const tag = parseTag(text, nameStart);
+  if (!tag) return undefined;
+  if (isEndTag) return { output: text.slice(start, tag.end), end: tag.end };
+  const end = skipRawText(text, tag.name, tag.end);
+  return { output: formatTag(tag, rewrite) + text.slice(tag.end, end), end };
 }
 
 /** Rewrites a page's links. As upstream, an unterminated tag is dropped. */
@@ -224,25 +272,11 @@ export function rewritePage(text: string, rewrite: (url: string) => string): str
   const result: string[] = [];
   let position = 0;
   for (let match = matchAt(MARKUP, text, 0); match; match = matchAt(MARKUP, text, position)) {
-    const start = match.index;
-    const isEndTag = /[A-Za-z]/.test(text[start + 2] ?? "") && text[start + 1] === "/";
-    const isStartTag = /[A-Za-z]/.test(text[start + 1] ?? "");
-    result.push(text.slice(position, start));
-    if (!isStartTag && !isEndTag) {
-      position = findCommentEnd(text, start);
-      result.push(text.slice(start, position));
-      continue;
-    }
-    const tag = parseTag(text, start + (isEndTag ? 2 : 1));
-    if (!tag) return result.join("");
-    position = tag.end;
-    result.push(isEndTag ? text.slice(start, position) : formatTag(tag, rewrite));
-    if (isEndTag) continue;
-    let end = position;
-    if (tag.name === "plaintext") end = text.length;
-    else if (RAW_TEXT_ELEMENTS.has(tag.name)) end = findRawTextEnd(text, tag.name, position);
-    result.push(text.slice(position, end));
-    position = end;
+    result.push(text.slice(position, match.index));
+    const markup = rewriteMarkup(text, match.index, rewrite);
+    if (!markup) return result.join("");
+    result.push(markup.output);
+    position = markup.end;
   }
   result.push(text.slice(position));
   return result.join("");

@@ -14,6 +14,7 @@ const DECOMPRESSION_LIMIT = { maxOutputLength: MAX_BYTES };
 
 type Codec = (bytes: Buffer) => Promise<Buffer>;
 const identity: Codec = async (bytes) => bytes;
+/** The codecs by Content-Encoding. */
 const CODECS: Readonly<Record<string, readonly [decode: Codec, encode: Codec]>> = {
   "": [identity, identity],
   gzip: [(bytes) => promisify(gunzip)(bytes, DECOMPRESSION_LIMIT), promisify<Buffer, Buffer>(gzip)],
@@ -21,8 +22,11 @@ const CODECS: Readonly<Record<string, readonly [decode: Codec, encode: Codec]>> 
 };
 
 /** Whether a string that holds one byte per character is valid UTF-8. */
-const isUtf8 = (text: string): boolean =>
-  Buffer.from(text, "latin1").equals(Buffer.from(Buffer.from(text, "latin1").toString("utf8")));
+function isUtf8(text: string): boolean {
+  const bytes = Buffer.from(text, "latin1");
+  const reencoded = Buffer.from(bytes.toString("utf8"));
+  return bytes.equals(reencoded);
+}
 
 /** Returns a URL rewriter that treats each character as a byte, so that any page encoding is preserved. */
 function createLinkRewriter(origin: ProxyOrigin): (url: string) => string {
@@ -41,9 +45,9 @@ export const canRewrite = (type: string, encoding: string): boolean =>
 async function rewriteEncodedPage(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
   const [decode, encode] = CODECS[encoding];
   const decoded = await decode(page).catch(() => undefined);
-  return decoded
-    ? encode(Buffer.from(rewritePage(decoded.toString("latin1"), createLinkRewriter(origin)), "latin1"))
-    : page;
+  if (!decoded) return page;
+  const rewritten = rewritePage(decoded.toString("latin1"), createLinkRewriter(origin));
+  return encode(Buffer.from(rewritten, "latin1"));
 }
 
 /** Rewrites the links in a response body. Check `canRewrite` first. */

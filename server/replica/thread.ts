@@ -27,8 +27,11 @@ interface PendingReplicaRequest {
 export class ReplicaThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
+  /** Carries the results of the replica's blocking calls. */
   readonly #syncPort: MessagePort;
-  readonly #signal = new Int32Array(new SharedArrayBuffer(4));
+  /** The replica waits on this flag during a blocking call. It is set to 1 when the result is ready. */
+  readonly #signal = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  /** The operations that the replica can call in the main thread. */
   readonly #origin: ReturnType<typeof createOrigin>;
   #pending: PendingReplicaRequest | undefined;
   hasEnded = false;
@@ -50,10 +53,12 @@ export class ReplicaThread {
       execArgv: [],
       env: { ...process.env, NODE_OPTIONS: "" },
     });
+
     this.#origin = createOrigin(options, (message) => this.#port.postMessage(message));
-    this.#port.on("message", (message: ReplicaCall | ReplicaResult) =>
-      "name" in message ? void this.#perform(message) : this.#settle(message),
-    );
+    this.#port.on("message", (message: ReplicaCall | ReplicaResult) => {
+      if ("name" in message) void this.#answerCall(message);
+      else this.#settle(message);
+    });
     this.#worker.once("error", (error) => this.#fail(error));
     this.#worker.once("exit", () => this.#fail(new Error("the thread that served this request has ended")));
     // Do not let the thread keep the process alive. While a request is pending, the client's open connection does that.
@@ -87,18 +92,20 @@ export class ReplicaThread {
     this.#pending = undefined;
   }
 
-  async #perform({ id, name, args, isNow }: ReplicaCall): Promise<void> {
+  async #answerCall({ id, name, args, isNow: isBlocking }: ReplicaCall): Promise<void> {
     const result = await perform(this.#origin, name, args).then(
       (value): ReplicaResult => ({ id, value }),
       (error): ReplicaResult => ({ id, error: serializeError(error) }),
     );
-    // For a blocking call, post the result and then wake the thread. An `id` of 0 otherwise means that no result is
-    // expected.
-    if (isNow) {
+    if (isBlocking) {
+      // Post the result, and then wake the thread.
       this.#syncPort.postMessage(result);
       Atomics.store(this.#signal, 0, 1);
       Atomics.notify(this.#signal, 0);
-    } else if (id) this.#port.postMessage(result);
+      return;
+    }
+    // An `id` of 0 means that no result is expected.
+    if (id) this.#port.postMessage(result);
   }
 }
 

@@ -22,7 +22,11 @@ import {
 const GROUP = "metrics.k8s.io";
 const byName = (a: ObjectMeta, b: ObjectMeta): number =>
   compareStrings(a.namespace, b.namespace) || compareStrings(a.name, b.name);
-const compareStrings = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
+
+function compareStrings(a = "", b = ""): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
 
 /** Returns the objects that a request selects. Throws when a named one does not exist. */
 function selectObjects<T extends ApiObject>(
@@ -36,9 +40,8 @@ function selectObjects<T extends ApiObject>(
     if (!entry) throw notFound({ group: "", resource: kind.resource }, name);
     return decodeAll([entry]);
   }
-  const objects = decodeAll(
-    store.list(storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "")).entries,
-  );
+  const prefix = storagePrefix(kind) + (kind.namespaced && namespace ? `${namespace}/` : "");
+  const objects = decodeAll(store.list(prefix).entries);
   return selection.everything ? objects : objects.filter((object) => selection.matches(object));
 }
 
@@ -69,40 +72,45 @@ const podMetrics = (source: UsageSource): ResourceHook => ({
       }
       return reached;
     };
-    const metrics = selectObjects(pod, query).flatMap((storedPod) =>
-      isReachable(storedPod.spec?.nodeName ?? "") ? (computePodMetrics(storedPod, source, now()) ?? []) : [],
-    );
+    const metrics = selectObjects(pod, query)
+      .filter((storedPod) => isReachable(storedPod.spec?.nodeName ?? ""))
+      .flatMap((storedPod) => computePodMetrics(storedPod, source, now()) ?? []);
     return sortOrThrowNotFound("podmetrics", query, metrics);
   },
 });
+
+/** Sums the usage of the pods on each of the nodes, by node name. */
+function sumPodUsage(
+  nodes: readonly ApiObject[],
+  podEntries: readonly KeyValue[],
+  source: UsageSource,
+): Map<string, MetricsUsage> {
+  const usageByNode = new Map<string, MetricsUsage>(
+    nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]),
+  );
+  for (const entry of podEntries) {
+    const storedPod = decodeEntry(entry, pod);
+    const usageSoFar = usageByNode.get(storedPod.spec?.nodeName ?? "");
+    if (!usageSoFar) continue;
+    let { cpu, memory } = usageSoFar;
+    for (const usage of source.containers(storedPod).values()) {
+      cpu += usage.cpu;
+      memory += usage.memory;
+    }
+    usageByNode.set(storedPod.spec.nodeName ?? "", { cpu, memory });
+  }
+  return usageByNode;
+}
 
 const nodeMetrics = (source: UsageSource): ResourceHook => ({
   computed(query) {
     const { store, now } = query.services;
     const nodes = selectObjects(node, query);
-    const usageByNode = new Map<string, MetricsUsage>(
-      nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]),
-    );
-    for (const entry of store.list(storagePrefix(pod)).entries) {
-      const storedPod = decodeEntry(entry, pod);
-      const usageSoFar = usageByNode.get(storedPod.spec?.nodeName ?? "");
-      if (!usageSoFar) continue;
-      let { cpu, memory } = usageSoFar;
-      for (const usage of source.containers(storedPod).values()) {
-        cpu += usage.cpu;
-        memory += usage.memory;
-      }
-      usageByNode.set(storedPod.spec.nodeName ?? "", { cpu, memory });
-    }
-    const metrics = nodes.flatMap(
-      (storedNode) =>
-        computeNodeMetrics(
-          storedNode,
-          usageByNode.get(storedNode.metadata.name ?? "") as MetricsUsage,
-          source,
-          now(),
-        ) ?? [],
-    );
+    const usageByNode = sumPodUsage(nodes, store.list(storagePrefix(pod)).entries, source);
+    const metrics = nodes.flatMap((storedNode) => {
+      const podUsage = usageByNode.get(storedNode.metadata.name ?? "") as MetricsUsage;
+      return computeNodeMetrics(storedNode, podUsage, source, now()) ?? [];
+    });
     return sortOrThrowNotFound("nodemetrics", query, metrics);
   },
 });

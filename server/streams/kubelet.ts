@@ -12,6 +12,7 @@ import { sendKubeletError } from "./errors.js";
 import { collectOutput } from "./output.js";
 import type { ContainerReference } from "./pods.js";
 import { forwardTo, isChannelRequest } from "./portforward.js";
+import type { StreamOptions } from "./socket-client.js";
 
 interface NodeCall extends StreamCall {
   /** Looks up a pod on this node. */
@@ -47,15 +48,20 @@ type Serve = (call: NodeCall, request: StreamRequest) => Promise<void>;
 /** Validates a request before its pod is looked up. Returns the error message, if any. */
 type StreamCheck = (call: NodeCall, query: URLSearchParams) => string | undefined;
 
-/** Source: cri-streaming remotecommand NewOptions. */
-function parseStreamOptions(query: URLSearchParams) {
-  const [stdin, stdout, stderr, tty] = ["input", "output", "error", "tty"].map((name) => query.get(name) === "1") as [
-    boolean,
-    boolean,
-    boolean,
-    boolean,
-  ];
-  return { stdin, stdout, stderr: stderr && !tty, tty };
+/**
+ * Reads which streams the client wants. A terminal has no separate stderr. Source: cri-streaming remotecommand
+ * NewOptions.
+ */
+function parseStreamOptions(query: URLSearchParams): StreamOptions {
+  const isOn = (name: string): boolean => query.get(name) === "1";
+  const tty = isOn("tty");
+  return { stdin: isOn("input"), stdout: isOn("output"), stderr: isOn("error") && !tty, tty };
+}
+
+/** Returns Go's error if the text is not an unsigned 16-bit integer. */
+function uint16ParseError(text: string): string | undefined {
+  if (!/^\d+$/.test(text)) return "invalid syntax";
+  return Number(text) > 65_535 ? "value out of range" : undefined;
 }
 
 /**
@@ -67,7 +73,7 @@ function validatePorts(ports: readonly string[]): string | undefined {
   for (const text of ports) {
     if (text === "") return 'query parameter "port" cannot be empty';
     for (const port of text.split(",")) {
-      const error = /^\d+$/.test(port) ? Number(port) > 65_535 && "value out of range" : "invalid syntax";
+      const error = uint16ParseError(port);
       if (error)
         return `unable to parse ${JSON.stringify(text)} as a port: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${error}`;
       if (Number(port) < 1) return `port ${JSON.stringify(text)} must be > 0`;
@@ -93,7 +99,7 @@ async function formValue(request: IncomingMessage, query: URLSearchParams, name:
   return form.get(name) ?? query.get(name) ?? "";
 }
 
-/** Source: containerd's cappedWriter, maxExecSyncSize. */
+/** The limit on each output stream of `/run`. Source: containerd's cappedWriter, maxExecSyncSize. */
 const MAX_OUTPUT_BYTES = 16 * 1024 * 1024;
 
 /** Runs a command to its end, and returns its output. Sources: getRun, RunInContainer, cri-client ExecSync. */
@@ -102,6 +108,7 @@ const run: Serve = async (call, { pod, target, query }) => {
   const command = (await formValue(request.raw, query, "cmd")).split(" ");
   if (!isRunning(pod, target.container))
     return sendKubeletError(call, 500, `container not found ("${target.container}")`);
+
   const stdout = collectOutput(MAX_OUTPUT_BYTES);
   const stderr = collectOutput(MAX_OUTPUT_BYTES);
   const session = await pods.exec(target, command, { stdout: stdout.stream, stderr: stderr.stream }, undefined);
@@ -110,6 +117,7 @@ const run: Serve = async (call, { pod, target, query }) => {
   if (session.refusal) return sendKubeletError(call, 500, `rpc error: code = Unknown desc = ${session.refusal}`);
   if (code !== 0)
     return sendKubeletError(call, 500, `command '${command.join(" ")}' exited with ${code}: ${stderr.bytes()}`);
+
   const output = Buffer.concat([stdout.bytes(), stderr.bytes()]);
   if (output.length > 0) reply.header("content-type", "application/json");
   reply.send(output);
@@ -138,6 +146,7 @@ interface StreamRoute {
   readonly serve: Serve;
   readonly check?: StreamCheck;
   readonly methods: readonly string[];
+  /** Whether the path ends with a container's name. */
   readonly hasContainer: boolean;
 }
 
@@ -151,30 +160,46 @@ const ROUTES: Readonly<Record<string, StreamRoute>> = {
 /** Whether `root`, the first segment of a URL path, names one of the kubelet's streaming endpoints. */
 export const isStreamEndpoint = (root: string): boolean => Object.hasOwn(ROUTES, root);
 
-/** Serves a kubelet streaming request. `path` has the endpoint, namespace, pod, optional UID and container. */
+interface KubeletStreamPath {
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid: string | undefined;
+  /** Empty if the endpoint takes no container. */
+  readonly container: string;
+}
+
+/** Parses `<endpoint>/<namespace>/<pod>[/<uid>][/<container>]`. Returns undefined if the path has another form. */
+function parseStreamPath(path: readonly string[], hasContainer: boolean): KubeletStreamPath | undefined {
+  const [namespace = "", name = "", ...optionalSegments] = path.slice(1);
+  const container = hasContainer ? (optionalSegments.pop() ?? "") : "";
+  if (hasContainer && !container) return undefined;
+  const [uid, ...extraSegments] = optionalSegments;
+  if (!namespace || !name || extraSegments.length > 0) return undefined;
+  return { namespace, name, uid, container };
+}
+
+/** Serves a kubelet streaming request. `path` has the segments of the URL's path. */
 export async function serveStreamEndpoint(
   call: NodeCall,
   path: readonly string[],
   query: URLSearchParams,
 ): Promise<void> {
   const { serve, check, methods, hasContainer } = ROUTES[path[0] ?? ""];
-  const [namespace = "", name = "", ...optionalSegments] = path.slice(1);
-  const container = hasContainer ? (optionalSegments.pop() ?? "") : "";
-  const [uid, ...extraSegments] = optionalSegments;
-  if (!namespace || !name || (hasContainer && !container) || extraSegments.length > 0)
-    return sendKubeletError(call, 404, "404: Page Not Found");
+  const parsedPath = parseStreamPath(path, hasContainer);
+  if (!parsedPath) return sendKubeletError(call, 404, "404: Page Not Found");
   if (!methods.includes(call.request.raw.method ?? "")) return sendKubeletError(call, 405, "405: Method Not Allowed");
   const error = check?.(call, query);
   if (error) return sendKubeletError(call, 400, error);
+
+  const { namespace, name, uid, container } = parsedPath;
   const pod = call.pod(namespace, name);
   if (!pod) return sendKubeletError(call, 404, "pod does not exist");
   const podUid = pod.metadata?.uid ?? "";
-  if (uid && uid !== podUid)
-    return sendKubeletError(
-      call,
-      hasContainer ? 500 : 404,
-      hasContainer ? `container not found ("${container}")` : "pod not found",
-    );
+  if (uid && uid !== podUid) {
+    if (hasContainer) return sendKubeletError(call, 500, `container not found ("${container}")`);
+    return sendKubeletError(call, 404, "pod not found");
+  }
+
   const target = { namespace, pod: name, uid: podUid, container };
   await serve(call, { pod, target, query }).catch((error) => {
     if (call.reply.raw.headersSent) throw error;

@@ -31,12 +31,22 @@ const PRE_V5_PROTOCOLS = [
   "v4.base64.channel.k8s.io",
 ];
 
+function versionOf(protocol: string): StreamVersion {
+  if (protocol === V5) return 5;
+  return protocol.startsWith("v4.") ? 4 : 1;
+}
+
+function firstOutputChannel({ stdout, stderr }: StreamOptions): number {
+  if (stdout) return STDOUT;
+  return stderr ? STDERR : ERROR;
+}
+
 /**
  * Accepts a WebSocket client. Returns undefined if the handshake is rejected. Source: remotecommand
  * createWebSocketStreams.
  */
 export async function socketClient(
-  { reply, open, clock }: StreamCall,
+  { reply, open: openStreams, clock }: StreamCall,
   connection: UpgradeConnection,
   options: StreamOptions,
   command: readonly string[],
@@ -48,8 +58,9 @@ export async function socketClient(
     requestedProtocols(reply.raw).includes(V5) ? [V5] : PRE_V5_PROTOCOLS,
   );
   if (!opened) return undefined;
+
   const { socket, messages, protocol } = opened;
-  const version: StreamVersion = protocol === V5 ? 5 : protocol.startsWith("v4.") ? 4 : 1;
+  const version = versionOf(protocol);
   const channels = new Channels(opened, CHANNEL_COUNT, clock);
   const output = (isWanted: boolean, channel: number): Writable | undefined =>
     isWanted ? channels.writer(channel) : undefined;
@@ -59,10 +70,11 @@ export async function socketClient(
     stderr: output(options.stderr, STDERR),
   };
   // An empty message on the first available output channel tells the client that the connection is ready.
-  channels.send(options.stdout ? STDOUT : options.stderr ? STDERR : ERROR, Buffer.alloc(0));
+  channels.send(firstOutputChannel(options), Buffer.alloc(0));
+
   const stop = (): void => socket.terminate();
-  open.add(stop);
-  socket.on("close", () => open.delete(stop));
+  openStreams.add(stop);
+  socket.on("close", () => openStreams.delete(stop));
   return {
     streams,
     onResize: (run) => channels.listen(RESIZE, createResizeDecoder(run)),

@@ -66,68 +66,76 @@ export function createTimeoutError({ isClientTimeout }: Deadline, hasResponse: b
   );
 }
 
+function createRequest(agent: WebhookAgent, call: WebhookCall): ClientRequest {
+  const { method, host, path, body, peer, headers: extraHeaders } = call;
+  const options = {
+    agent,
+    peer,
+    method,
+    path,
+    maxHeaderSize: MAX_HEADER_BYTES,
+    headers: {
+      host,
+      ...HEADERS,
+      ...extraHeaders,
+      "accept-encoding": "gzip",
+      ...(method === "POST" ? { "content-length": Buffer.byteLength(body) } : {}),
+    },
+  };
+  return request(options);
+}
+
+/** Gives a connection error Go's wording, unless it already has that. */
+function toGoError(error: NodeJS.ErrnoException, host: string, socketAddresses: string): Error {
+  if (error instanceof GoDialError || error instanceof WebhookError) return error;
+  return new Error(goError(error, host, socketAddresses));
+}
+
 /** Sends a request, retrying if a reused idle connection was closed. Errors use Go's wording. */
 export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
-  const { method, host, path, body, peer, headers: extraHeaders } = call;
   return new Promise((resolve, reject) => {
     let hasResponse = false;
     let socketAddresses = "";
-    const clearTimerAndSettle = (settle: () => void): void => {
+    const succeed = (reply: WebhookReply): void => {
       clearTimeout(timer);
-      settle();
+      resolve(reply);
     };
-    const fail = (error: Error): void =>
-      clearTimerAndSettle(() => {
-        reject(error);
-        clientRequest.destroy();
-      });
+    const fail = (error: Error): void => {
+      clearTimeout(timer);
+      reject(error);
+      clientRequest.destroy();
+    };
+    const retry = (): void => {
+      clearTimeout(timer);
+      exchange(agent, call, deadline).then(resolve, reject);
+    };
     const timer = setTimeout(
       () => fail(createTimeoutError(deadline, hasResponse)),
       Math.max(deadline.at - performance.now(), 0),
     );
-    const options = {
-      agent,
-      peer,
-      method,
-      path,
-      maxHeaderSize: MAX_HEADER_BYTES,
-      headers: {
-        host,
-        ...HEADERS,
-        ...extraHeaders,
-        "accept-encoding": "gzip",
-        ...(method === "POST" ? { "content-length": Buffer.byteLength(body) } : {}),
-      },
-    };
-    const clientRequest: ClientRequest = request(options);
+
+    const clientRequest = createRequest(agent, call);
     clientRequest.on("socket", (socket) => {
       socketAddresses = formatSocketAddresses(socket);
     });
     clientRequest.on("error", (error: NodeJS.ErrnoException) => {
-      if (!hasResponse && clientRequest.reusedSocket && error.code === "ECONNRESET")
-        clearTimerAndSettle(() => exchange(agent, call, deadline).then(resolve, reject));
-      else if (hasResponse) fail(readBodyError(bodyErrorText(error.code)));
-      else
-        fail(
-          error instanceof GoDialError || error instanceof WebhookError
-            ? error
-            : new Error(goError(error, peer.host, socketAddresses)),
-        );
+      if (hasResponse) fail(readBodyError(bodyErrorText(error.code)));
+      else if (clientRequest.reusedSocket && error.code === "ECONNRESET") retry();
+      else fail(toGoError(error, call.peer.host, socketAddresses));
     });
+
     const onResponse = (response: IncomingMessage): void => {
       hasResponse = true;
       const { statusCode: code = 0, headers } = response;
-      readResponseBody(response, headers, code < 300).then(
-        (text) => clearTimerAndSettle(() => resolve({ code, headers, text })),
-        (error: Error) => fail(error),
-      );
+      const isSuccess = code < 300;
+      readResponseBody(response, headers, isSuccess).then((text) => succeed({ code, headers, text }), fail);
     };
     clientRequest.on("response", onResponse);
     clientRequest.on("upgrade", (response, socket) => {
       socket.destroy();
       onResponse(response);
     });
-    clientRequest.end(body);
+    clientRequest.end(call.body);
   });
 }
 
@@ -154,6 +162,34 @@ function skipWhitespace(bytes: Buffer): number {
   return index;
 }
 
+/** Collects the chunks of a response body, without its leading whitespace. */
+class WebhookBodyBuffer {
+  size = 0;
+  private readonly parts: Buffer[] = [];
+  private hasLeadingWhitespace = false;
+
+  add(chunk: Buffer): void {
+    const part = this.size === 0 ? chunk.subarray(skipWhitespace(chunk)) : chunk;
+    if (part.length < chunk.length) this.hasLeadingWhitespace = true;
+    if (part.length === 0) return;
+    this.parts.push(part);
+    this.size += part.length;
+  }
+
+  startsLikeJsonObject(): boolean {
+    return this.parts[0]?.[0] === OPENING_BRACE;
+  }
+
+  excerpt(): string {
+    return decodeUtf8(Buffer.concat(this.parts).subarray(0, EXCERPT_BYTES));
+  }
+
+  text(): string {
+    // A body of only whitespace is returned as one space, to distinguish it from an empty body.
+    return this.size === 0 && this.hasLeadingWhitespace ? " " : decodeUtf8(Buffer.concat(this.parts));
+  }
+}
+
 /**
  * Reads a response body, dropping leading whitespace. An oversized body throws if it could be a valid JSON response.
  * Otherwise its beginning is returned, for the caller's error message.
@@ -164,34 +200,28 @@ export async function readResponseBody(
   isSuccess: boolean,
 ): Promise<string> {
   const gunzip = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
-  const parts: Buffer[] = [];
-  let size = 0;
-  let skippedWhitespace = false;
+  const body = new WebhookBodyBuffer();
   let nextYieldAt = TURN_BYTES;
   try {
     for await (const chunk of (gunzip ?? response) as AsyncIterable<Buffer>) {
-      const part = size === 0 ? chunk.subarray(skipWhitespace(chunk)) : chunk;
-      skippedWhitespace ||= part.length < chunk.length;
-      if (part.length === 0) continue;
-      parts.push(part);
-      size += part.length;
-      if (size > nextYieldAt) {
-        nextYieldAt = size + TURN_BYTES;
+      body.add(chunk);
+      if (body.size > nextYieldAt) {
+        nextYieldAt = body.size + TURN_BYTES;
         await nextTurn();
       }
-      if (size <= MAX_RESPONSE_BYTES) continue;
+      if (body.size <= MAX_RESPONSE_BYTES) continue;
+
       response.destroy();
-      if (isSuccess && parts[0]?.[0] === OPENING_BRACE) throw readBodyError(`more than ${MAX_RESPONSE_BYTES} bytes`);
-      return decodeUtf8(Buffer.concat(parts).subarray(0, EXCERPT_BYTES));
+      if (isSuccess && body.startsLikeJsonObject()) throw readBodyError(`more than ${MAX_RESPONSE_BYTES} bytes`);
+      return body.excerpt();
     }
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // an empty body with Content-Encoding gzip is valid
+    // An empty body with Content-Encoding gzip is valid.
     if (code === "Z_BUF_ERROR" && gunzip?.bytesWritten === 0) return "";
     throw error instanceof WebhookError ? error : readBodyError(bodyErrorText(code));
   }
-  // A body of only whitespace is returned as one space, to distinguish it from an empty body.
-  return size === 0 && skippedWhitespace ? " " : decodeUtf8(Buffer.concat(parts));
+  return body.text();
 }
 
 /** Decodes UTF-8, stripping a byte order mark, which upstream also accepts. */

@@ -1,5 +1,5 @@
 /**
- * Translates Node's errors into Go's: the text of a failed request to a webhook. Sources: Go's net, crypto/tls,
+ * Translates the errors of failed webhook requests from Node's wording into Go's. Sources: Go's net, crypto/tls,
  * net/http ReadResponse.
  */
 import { quote } from "../../api/machinery/field.js";
@@ -44,23 +44,34 @@ const formatAddress = (address = "", port = 0): string => `${address.includes(":
 export function goError(failure: NodeJS.ErrnoException, host: string, socketAddresses: string): string {
   // If the host had several addresses, report the error of the first.
   const first = (failure as SocketFailure).errors?.[0] ?? (failure as SocketFailure);
-  const { code = "", message, syscall, address = host, port, reason, rawPacket } = first;
+  return socketErrorText(first, host, socketAddresses) ?? tlsErrorText(first) ?? httpErrorText(first) ?? first.message;
+}
+
+function socketErrorText(failure: SocketFailure, host: string, socketAddresses: string): string | undefined {
+  const { code = "", syscall, address = host, port } = failure;
   if (syscall === "connect" && Object.hasOwn(CONNECT_ERRORS, code))
     return `dial tcp ${formatAddress(address, port)}: ${CONNECT_ERRORS[code]}`;
   if (syscall === "getaddrinfo") return `dial tcp: lookup ${host}: no such host`;
   if (code === "ECONNRESET" && syscall === "read" && socketAddresses)
     return `read tcp ${socketAddresses}: read: connection reset by peer`;
   if (code === "ECONNRESET" || code === "EPIPE") return "EOF";
+  return undefined;
+}
+
+function tlsErrorText({ code = "", message, reason }: SocketFailure): string | undefined {
   if (/wrong version number|http request|packet length too long/i.test(message))
     return "http: server gave HTTP response to HTTPS client";
   if (code.startsWith("ERR_SSL_") || code === "EPROTO")
     return `remote error: tls: ${ALERTS[code] ?? (reason ?? message).toLowerCase()}`;
+  return undefined;
+}
+
+function httpErrorText({ code = "", rawPacket }: SocketFailure): string | undefined {
   // Codes that start with HPE_ come from Node's HTTP parser.
+  if (!code.startsWith("HPE_")) return undefined;
   if (code === "HPE_HEADER_OVERFLOW")
     return `${CONNECTION_BROKEN_PREFIX}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
-  return code.startsWith("HPE_")
-    ? CONNECTION_BROKEN_PREFIX + describeMalformedResponse(rawPacket?.toString("latin1") ?? "")
-    : message;
+  return CONNECTION_BROKEN_PREFIX + describeMalformedResponse(rawPacket?.toString("latin1") ?? "");
 }
 
 const CONNECTION_BROKEN_PREFIX = "net/http: HTTP/1.x transport connection broken: ";
@@ -85,6 +96,8 @@ function describeMalformedResponse(text: string): string {
   if (!statusLine.includes(" ")) return `malformed HTTP response ${quote(statusLine)}`;
   if (!/^\d{3}$/.test(code)) return `malformed HTTP status code ${quote(code)}`;
   if (!/^HTTP\/\d\.\d$/.test(version)) return `malformed HTTP version ${quote(version)}`;
+
+  // An empty line ends the headers.
   const lineWithoutColon = headers.slice(0, headers.indexOf("")).find((line) => !line.includes(":"));
   return lineWithoutColon === undefined
     ? `malformed HTTP response ${quote(statusLine)}`

@@ -25,6 +25,10 @@ const KEY_LENGTHS_WORD = 3;
 const UINT16_RANGE = 2 ** 16;
 const UINT32_RANGE = 2 ** 32;
 
+const joinHalves = (high: number, low: number): number => high * UINT16_RANGE + low;
+const highHalf = (word: number): number => Math.floor(word / UINT16_RANGE);
+const lowHalf = (word: number): number => word % UINT16_RANGE;
+
 /** An entry whose bytes are in a pack. */
 export interface PackedEntry {
   readonly entry: StoredEntry;
@@ -36,12 +40,8 @@ export interface PackedEntry {
  * large for a packed leaf.
  */
 export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefined {
-  if (
-    !(entry instanceof StoredEntry && entry.seldomRead) ||
-    entry.revision >= UINT32_RANGE ||
-    entry.key.length >= UINT16_RANGE
-  )
-    return undefined;
+  if (!(entry instanceof StoredEntry) || !entry.seldomRead) return undefined;
+  if (entry.revision >= UINT32_RANGE || entry.key.length >= UINT16_RANGE) return undefined;
   const { packed } = entry;
   return packed && { entry, packed };
 }
@@ -52,7 +52,9 @@ export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefi
  */
 export class PackedLeaf {
   readonly length: number;
+  /** The greatest key. */
   readonly last: string;
+  /** The suffixes of all keys, concatenated. */
   readonly #keySuffixes: string;
   readonly #numbers: Uint32Array;
   readonly #packs: readonly EntryBytes[];
@@ -71,10 +73,12 @@ export class PackedLeaf {
       const sharedLength = commonPrefixLength(previousKey, key);
       const packIndex = packs.get(packed.pack) ?? packs.size;
       packs.set(packed.pack, packIndex);
-      this.#numbers[i * WORDS_PER_ENTRY + REVISION_WORD] = revision;
-      this.#numbers[i * WORDS_PER_ENTRY + CREATED_WORD] = packed.pack.createRevisionAt ? 0 : entry.created;
-      this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD] = packIndex * UINT16_RANGE + packed.index;
-      this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD] = sharedLength * UINT16_RANGE + key.length - sharedLength;
+
+      const base = i * WORDS_PER_ENTRY;
+      this.#numbers[base + REVISION_WORD] = revision;
+      this.#numbers[base + CREATED_WORD] = packed.pack.createRevisionAt ? 0 : entry.created;
+      this.#numbers[base + LOCATION_WORD] = joinHalves(packIndex, packed.index);
+      this.#numbers[base + KEY_LENGTHS_WORD] = joinHalves(sharedLength, key.length - sharedLength);
       suffixes += key.slice(sharedLength);
       previousKey = key;
     }
@@ -106,52 +110,52 @@ export class PackedLeaf {
   slice(start = 0, end = this.length): StoredEntry[] {
     const entries: StoredEntry[] = [];
     let key = "";
+    // Each key is built from the previous one, so the keys before `start` must be decoded too.
     for (let i = 0, suffixOffset = 0; i < end; i++) {
-      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
-      const suffixEnd = suffixOffset + (keyLengths % UINT16_RANGE);
-      key = key.slice(0, Math.floor(keyLengths / UINT16_RANGE)) + this.#keySuffixes.slice(suffixOffset, suffixEnd);
+      const keyLengths = this.#word(i, KEY_LENGTHS_WORD);
+      const suffixEnd = suffixOffset + lowHalf(keyLengths);
+      key = key.slice(0, highHalf(keyLengths)) + this.#keySuffixes.slice(suffixOffset, suffixEnd);
       suffixOffset = suffixEnd;
-      if (i < start) continue;
-      const location = this.#numbers[i * WORDS_PER_ENTRY + LOCATION_WORD];
-      entries.push(
-        new StoredEntry(
-          key,
-          this.#numbers[i * WORDS_PER_ENTRY + REVISION_WORD],
-          this.#numbers[i * WORDS_PER_ENTRY + CREATED_WORD],
-          {
-            pack: this.#packs[Math.floor(location / UINT16_RANGE)],
-            index: location % UINT16_RANGE,
-          },
-        ),
-      );
+      if (i >= start) entries.push(this.#entryAt(i, key));
     }
     return entries;
+  }
+
+  #word(entryIndex: number, wordOffset: number): number {
+    return this.#numbers[entryIndex * WORDS_PER_ENTRY + wordOffset];
+  }
+
+  #entryAt(index: number, key: string): StoredEntry {
+    const locationWord = this.#word(index, LOCATION_WORD);
+    const location = { pack: this.#packs[highHalf(locationWord)], index: lowHalf(locationWord) };
+    return new StoredEntry(key, this.#word(index, REVISION_WORD), this.#word(index, CREATED_WORD), location);
   }
 
   /** Searches for a key by comparing the stored suffixes, without reconstructing full keys. */
   #search(key: string): { readonly offset: number; readonly found: boolean } {
     /** The length of the prefix that the previous key shares with the search key. */
     let matchedLength = 0;
-    for (let i = 0, suffixOffset = 0; i < this.length; i++) {
-      const keyLengths = this.#numbers[i * WORDS_PER_ENTRY + KEY_LENGTHS_WORD];
-      const sharedLength = Math.floor(keyLengths / UINT16_RANGE);
-      const end = suffixOffset + (keyLengths % UINT16_RANGE);
+    let suffixEnd = 0;
+    for (let i = 0; i < this.length; i++) {
+      const keyLengths = this.#word(i, KEY_LENGTHS_WORD);
+      const sharedLength = highHalf(keyLengths);
+      let position = suffixEnd;
+      suffixEnd += lowHalf(keyLengths);
+
       // The previous key was smaller than the search key. If this key shares fewer than `matchedLength` characters with
       // the previous one, it is greater than the search key. If it shares more, it is still smaller.
       if (sharedLength < matchedLength) return { offset: i, found: false };
-      if (sharedLength === matchedLength) {
-        while (suffixOffset < end && this.#keySuffixes.charCodeAt(suffixOffset) === key.charCodeAt(matchedLength)) {
-          suffixOffset++;
-          matchedLength++;
-        }
-        if (matchedLength === key.length) return { offset: i, found: suffixOffset === end };
-        if (
-          suffixOffset < end &&
-          utf8SortRank(this.#keySuffixes.charCodeAt(suffixOffset)) > utf8SortRank(key.charCodeAt(matchedLength))
-        )
-          return { offset: i, found: false };
+      if (sharedLength > matchedLength) continue;
+
+      while (position < suffixEnd && this.#keySuffixes.charCodeAt(position) === key.charCodeAt(matchedLength)) {
+        position++;
+        matchedLength++;
       }
-      suffixOffset = end;
+      if (matchedLength === key.length) return { offset: i, found: position === suffixEnd };
+      const isGreater =
+        position < suffixEnd &&
+        utf8SortRank(this.#keySuffixes.charCodeAt(position)) > utf8SortRank(key.charCodeAt(matchedLength));
+      if (isGreater) return { offset: i, found: false };
     }
     return { offset: this.length, found: false };
   }

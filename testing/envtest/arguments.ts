@@ -11,22 +11,47 @@ export class ArgumentError extends Error {}
 
 /** Matches the names of floating-point flags. */
 const FLOAT_FLAGS = /^goaway-chance$|-throttle-qps$/;
+/** Matches the values that Go's strconv.ParseBool accepts. */
+const GO_BOOLEAN = /^(1|t|T|TRUE|true|True|0|f|F|FALSE|false|False)$/;
+/** Matches a default value that is a duration, such as `1h0m0s`. */
+const DURATION_DEFAULT = /^(\d+(h|m|s))+$/;
+/** Captures the name and the optional value of `--name=value`. */
+const LONG_FLAG = /^--([^=]*)(?:=(.*))?$/s;
+
+const isBooleanFlag = (name: string): boolean => FLAGS[name] === "true" || FLAGS[name] === "false";
 
 /** Returns an error message if a flag's value is invalid. The flag's type is inferred from its default value. */
 function validateValue(name: string, value: string): string | undefined {
   const defaultValue = FLAGS[name];
-  if (defaultValue === "true" || defaultValue === "false")
-    return /^(1|t|T|TRUE|true|True|0|f|F|FALSE|false|False)$/.test(value)
-      ? undefined
-      : `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`;
-  if (/^\d+$/.test(defaultValue) && !FLOAT_FLAGS.test(name))
+  if (isBooleanFlag(name))
+    return GO_BOOLEAN.test(value) ? undefined : `strconv.ParseBool: parsing ${JSON.stringify(value)}: invalid syntax`;
+
+  const isIntegerFlag = /^\d+$/.test(defaultValue) && !FLOAT_FLAGS.test(name);
+  if (isIntegerFlag)
     return /^[-+]?\d+$/.test(value) ? undefined : `strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`;
+
   try {
     if (name === "service-node-port-range") parsePortRange(value);
-    else if (/^(\d+(h|m|s))+$/.test(defaultValue)) parseDuration(value);
+    else if (DURATION_DEFAULT.test(defaultValue)) parseDuration(value);
   } catch (error) {
     return (error as Error).message;
   }
+}
+
+interface ParsedEnvtestFlag {
+  readonly name: string;
+  readonly value: string;
+  /** The flag's name in error messages. Default: `--name`. */
+  readonly displayName?: string;
+}
+
+function addFlag(flags: Map<string, string[]>, { name, value, displayName = `--${name}` }: ParsedEnvtestFlag): void {
+  const cause = validateValue(name, value);
+  if (cause)
+    throw new ArgumentError(
+      `invalid argument ${JSON.stringify(value)} for ${JSON.stringify(displayName)} flag: ${cause}`,
+    );
+  flags.set(name, [...(flags.get(name) ?? []), value]);
 }
 
 /** Parses the command line, treating `--help` as an ordinary flag. Throws ArgumentError. */
@@ -34,30 +59,13 @@ export function readArguments(args: readonly string[]): EnvtestFlags {
   const flags = new Map<string, string[]>();
   const positionals: string[] = [];
   const rest = [...args];
-  const setFlag = (name: string, value: string, displayName = `--${name}`): void => {
-    const cause = validateValue(name, value);
-    if (cause)
-      throw new ArgumentError(
-        `invalid argument ${JSON.stringify(value)} for ${JSON.stringify(displayName)} flag: ${cause}`,
-      );
-    flags.set(name, [...(flags.get(name) ?? []), value]);
-  };
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
-    if (arg === "--") {
-      positionals.push(...rest.splice(0));
-    } else if (arg.startsWith("--")) {
-      const [, rawName = "", value] = /^--([^=]*)(?:=(.*))?$/s.exec(arg) ?? [];
-      if (rawName === "" || rawName.startsWith("-")) throw new ArgumentError(`bad flag syntax: ${arg}`);
-      const name = rawName.replaceAll("_", "-");
-      if (!Object.hasOwn(FLAGS, name)) throw new ArgumentError(`unknown flag: --${rawName}`);
-      // a boolean flag does not take the next word as its value
-      const flagValue = value ?? (isBooleanFlag(name) ? "true" : rest.shift());
-      if (flagValue === undefined) throw new ArgumentError(`flag needs an argument: --${rawName}`);
-      setFlag(name, flagValue);
-    } else if (/^-./.test(arg)) {
-      parseShortFlags(arg.slice(1), rest, setFlag);
-    } else positionals.push(arg);
+    if (arg === "--") positionals.push(...rest.splice(0));
+    else if (arg.startsWith("--")) addFlag(flags, parseLongFlag(arg, rest));
+    else if (/^-./.test(arg)) addFlag(flags, parseShortFlag(arg.slice(1), rest));
+    else positionals.push(arg);
   }
+
   if (positionals.some(Boolean))
     throw new ArgumentError(
       `"kube-apiserver" does not take any arguments, got [${positionals.map((arg) => JSON.stringify(arg)).join(" ")}]`,
@@ -65,22 +73,26 @@ export function readArguments(args: readonly string[]): EnvtestFlags {
   return flags;
 }
 
-const isBooleanFlag = (name: string): boolean => FLAGS[name] === "true" || FLAGS[name] === "false";
+/** Parses a long flag. If its value is a separate word, removes that word from `rest`. */
+function parseLongFlag(arg: string, rest: string[]): ParsedEnvtestFlag {
+  const [, rawName = "", inlineValue] = LONG_FLAG.exec(arg) ?? [];
+  if (rawName === "" || rawName.startsWith("-")) throw new ArgumentError(`bad flag syntax: ${arg}`);
+  const name = rawName.replaceAll("_", "-");
+  if (!Object.hasOwn(FLAGS, name)) throw new ArgumentError(`unknown flag: --${rawName}`);
 
-/** Parses short flags. kube-apiserver has only -v and -h. */
-function parseShortFlags(
-  letters: string,
-  rest: string[],
-  setFlag: (name: string, value: string, displayName?: string) => void,
-): void {
-  if (letters.startsWith("h")) {
-    setFlag("help", "true");
-    return;
-  }
+  // A boolean flag does not take the next word as its value.
+  const value = inlineValue ?? (isBooleanFlag(name) ? "true" : rest.shift());
+  if (value === undefined) throw new ArgumentError(`flag needs an argument: --${rawName}`);
+  return { name, value };
+}
+
+/** Like `parseLongFlag`, for the letters after a single dash. kube-apiserver has only -v and -h. */
+function parseShortFlag(letters: string, rest: string[]): ParsedEnvtestFlag {
+  if (letters.startsWith("h")) return { name: "help", value: "true" };
   if (!letters.startsWith("v")) throw new ArgumentError(`unknown shorthand flag: '${letters[0]}' in -${letters}`);
   const value = letters.slice(1).replace(/^=/, "") || rest.shift();
   if (value === undefined) throw new ArgumentError(`flag needs an argument: 'v' in -${letters}`);
-  setFlag("v", value, "-v, --v");
+  return { name: "v", value, displayName: "-v, --v" };
 }
 
 /** Returns a flag's last value. */

@@ -12,6 +12,7 @@ export interface LoadStep {
   /** The send time, in milliseconds since the start of the run. */
   readonly at: number;
   readonly verb: LoadVerb;
+  /** The entry of the description that has the object's template. */
   readonly objects: LoadObjects;
   readonly name: string;
   /** The 1-based number of the object's namespace. */
@@ -55,49 +56,71 @@ const BATCH_SIZE = 250_000;
 export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE): Generator<LoadStep, void> {
   const random = seededRandom(description.seed);
   const sendTimes = requestTimes(description.rate);
+  const lastIndexByTemplate = description.objects.map(() => 0);
+  for (const { verb, slot } of planOperations(description, batchSize, random)) {
+    const { value: at } = sendTimes.next();
+    if (at === undefined) return;
+
+    if (verb === "create") {
+      const templateIndex = description.objects.indexOf(slot.objects);
+      lastIndexByTemplate[templateIndex]++;
+      slot.index = lastIndexByTemplate[templateIndex];
+    }
+    const body = buildBody(verb, slot, random);
+    slot.exists = verb !== "delete";
+    yield {
+      at,
+      verb,
+      objects: slot.objects,
+      name: slot.name,
+      namespace: ((slot.index - 1) % description.namespaces) + 1,
+      body,
+    };
+  }
+}
+
+/**
+ * Yields the operations of all rounds, and stops early after an empty round. Each batch is planned lazily, from the
+ * slots as the caller has updated them.
+ */
+function* planOperations(
+  description: LoadDescription,
+  batchSize: number,
+  random: Random,
+): Generator<PlannedOperation, void> {
   const requestsPerRound = description.objects.reduce(
     (sum, entry) => sum + entry.count * (1 + entry.scale + entry.update + entry.delete),
     0,
   );
   const batchCount = Math.ceil(requestsPerRound / batchSize);
-  // the objects carried over to the next round, indexed by batch and template
+  // The objects carried over to the next round, indexed by batch and template.
   const slotsByBatch: Slot[][][] = [];
-  const lastIndexByTemplate = description.objects.map(() => 0);
+
   for (let round = 0; round < description.rounds; round++) {
     let isRoundEmpty = true;
     for (let batch = 0; batch < batchCount; batch++) {
-      // Each batch takes an equal share of every template's objects. The bounds are rounded up, so that the first batch
-      // has an object of every template.
-      const ranges = description.objects.map(({ count }) => ({
-        from: Math.ceil((count * batch) / batchCount),
-        to: Math.ceil((count * (batch + 1)) / batchCount),
-      }));
+      const ranges = description.objects.map(({ count }) => rangeOfBatch(count, batch, batchCount));
       const slots =
         slotsByBatch[batch] ?? description.objects.map((objects, i) => createEmptySlots(objects, ranges[i]));
       if (description.rounds > 1) slotsByBatch[batch] = slots;
       const operations = slots
         .flatMap((templateSlots, i) => planRound(templateSlots, ranges[i], description.objects[i], random))
         .sort((a, b) => a.order - b.order);
-      isRoundEmpty &&= operations.length === 0;
-      for (const { verb, slot } of operations) {
-        const { value: at } = sendTimes.next();
-        if (at === undefined) return;
-        if (verb === "create") slot.index = ++lastIndexByTemplate[description.objects.indexOf(slot.objects)];
-        const body = buildBody(verb, slot, random);
-        slot.exists = verb !== "delete";
-        yield {
-          at,
-          verb,
-          objects: slot.objects,
-          name: slot.name,
-          namespace: ((slot.index - 1) % description.namespaces) + 1,
-          body,
-        };
-      }
+      if (operations.length > 0) isRoundEmpty = false;
+      yield* operations;
     }
     if (isRoundEmpty) return;
   }
 }
+
+/**
+ * Returns a batch's equal share of a template's `count` objects. The bounds are rounded up, so that the first batch has
+ * an object of every template.
+ */
+const rangeOfBatch = (count: number, batch: number, batchCount: number): Range => ({
+  from: Math.ceil((count * batch) / batchCount),
+  to: Math.ceil((count * (batch + 1)) / batchCount),
+});
 
 const createEmptySlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
   Array.from({ length: to - from }, () => ({ objects, index: 0, replicas: 1, exists: false, name: "" }));
@@ -135,7 +158,8 @@ export function distributeSelections(share: number, { from, to }: Range, random:
   const count = to - from;
   // A share of 2.3 chooses every object twice, and 30% of them a third time.
   const baseCount = Math.floor(share);
-  let remaining = Math.round((share - baseCount) * to) - Math.round((share - baseCount) * from);
+  const extraShare = share - baseCount;
+  let remaining = Math.round(extraShare * to) - Math.round(extraShare * from);
   return Array.from({ length: count }, (_, i) => {
     // Selection sampling: the probability is the remaining choices divided by the remaining objects.
     const isChosen = random() * (count - i) < remaining;
@@ -153,7 +177,7 @@ function buildBody(verb: LoadVerb, slot: Slot, random: Random): unknown {
     slot.replicas = Number(object.spec?.replicas ?? 1);
     return object;
   }
-  // scale to between 50% and 150% of the size, as ClusterLoader2's load test does
+  // Scale to between 50% and 150% of the initial replicas, as ClusterLoader2's load test does.
   if (verb === "scale")
     return { spec: { replicas: randomInteger(random, Math.ceil(slot.replicas / 2), Math.ceil(slot.replicas * 1.5)) } };
   if (verb === "update") return objects.patch(index, random);

@@ -11,8 +11,11 @@ const MINUTE_MS = 60_000;
 
 export interface BoardActions {
   reset(learner: LearnerRow): void;
+  /** Starts a lab for the whole class. */
   start(lab: Board["labs"][number]): void;
+  /** Tries again to start the lab for the learners for whom it failed. */
   retry(): void;
+  /** Downloads the results. */
   download(): void;
 }
 
@@ -37,15 +40,15 @@ function Step({ learner, board, texts }: Omit<LearnerProps, "actions">) {
 }
 
 function LastCheck({ learner, board, texts }: Omit<LearnerProps, "actions">) {
-  const { missing, hasCome, isStarting, error } = learner;
+  const { missing: failureMessages, hasCome: hasJoined, isStarting, error } = learner;
   if (error) return <td class="undone">{error}</td>;
   if (isStarting || isFinished(learner, board)) return <td />;
-  if (!missing) return <td class="quiet">{hasCome ? texts.notChecked : texts.notCome}</td>;
-  if (missing.length === 0) return <td class="done">✓ {texts.found}</td>;
+  if (!failureMessages) return <td class="quiet">{hasJoined ? texts.notChecked : texts.notCome}</td>;
+  if (failureMessages.length === 0) return <td class="done">✓ {texts.found}</td>;
   return (
     <td>
       <ul>
-        {missing.map((message) => (
+        {failureMessages.map((message) => (
           <li key={message}>{renderInline(message)}</li>
         ))}
       </ul>
@@ -53,22 +56,26 @@ function LastCheck({ learner, board, texts }: Omit<LearnerProps, "actions">) {
   );
 }
 
+function rowClassOf(learner: LearnerRow, board: Board): string | undefined {
+  if (isStuck(learner, board)) return "stuck";
+  return isFinished(learner, board) ? "finished" : undefined;
+}
+
 function Learner({ learner, board, texts, actions }: LearnerProps) {
-  const { name, code, page, quietMs, hasCome, hints, solutions, isStarting, error } = learner;
+  const { name, code, page, quietMs: idleMs, hasCome: hasJoined, hints, solutions, isStarting, error } = learner;
   const isDone = isFinished(learner, board);
-  const stuck = isStuck(learner, board);
   const help = [hints > 0 && texts.hints(hints), solutions > 0 && texts.solutions(solutions)].filter(Boolean);
   return (
-    <tr class={stuck ? "stuck" : isDone ? "finished" : undefined}>
+    <tr class={rowClassOf(learner, board)}>
       <th scope="row">
         {name} <code>{code}</code>
-        {stuck && <span class="sign"> ▲ {texts.stuck}</span>}
+        {isStuck(learner, board) && <span class="sign"> ▲ {texts.stuck}</span>}
       </th>
       <Step learner={learner} board={board} texts={texts} />
       <LastCheck learner={learner} board={board} texts={texts} />
       {!board.isExam && <td class="short">{help.join(", ") || undefined}</td>}
       <td class="short quiet" data-label={texts.quiet}>
-        {!isDone && hasCome && texts.minutes(Math.floor(quietMs / MINUTE_MS))}
+        {!isDone && hasJoined && texts.minutes(Math.floor(idleMs / MINUTE_MS))}
       </td>
       <td>
         <div class="buttons">
@@ -92,7 +99,8 @@ function Learner({ learner, board, texts, actions }: LearnerProps) {
 function ClassControls({ board, texts, actions }: Omit<LearnerProps, "learner">) {
   const { labs, isStarting } = board;
   const [chosenId, setChosenId] = useState<string>();
-  const followingLab = labs[(labs.findIndex(({ id }) => id === board.lab) + 1) % labs.length];
+  const currentIndex = labs.findIndex(({ id }) => id === board.lab);
+  const followingLab = labs[(currentIndex + 1) % labs.length];
   const selectedLab = labs.find(({ id }) => id === chosenId) ?? followingLab;
   return (
     <div class="buttons">
@@ -133,6 +141,29 @@ function Failures({ board, texts, actions }: Omit<LearnerProps, "learner">) {
   );
 }
 
+function LearnerTable({ board, texts, actions }: Omit<LearnerProps, "learner">) {
+  const columnTitles = [texts.learner, texts.step, texts.lastCheck, ...(board.isExam ? [] : [texts.help]), texts.quiet];
+  return (
+    <table aria-label={texts.board}>
+      <thead>
+        <tr>
+          {columnTitles.map((title) => (
+            <th key={title} scope="col" class={title === texts.lastCheck ? "last-check" : undefined}>
+              {title}
+            </th>
+          ))}
+          <td />
+        </tr>
+      </thead>
+      <tbody>
+        {board.learners.map((learner) => (
+          <Learner key={learner.id} learner={learner} board={board} texts={texts} actions={actions} />
+        ))}
+      </tbody>
+    </table>
+  );
+}
+
 export interface BoardState {
   readonly texts: BoardTexts;
   /** The class's state. Undefined until the first response arrives. */
@@ -168,27 +199,7 @@ export function BoardPage({ texts, board, problem, actions }: BoardState & Pick<
           </div>
         )}
         {board && <Failures board={board} texts={texts} actions={actions} />}
-        {board && (
-          <table aria-label={texts.board}>
-            <thead>
-              <tr>
-                {[texts.learner, texts.step, texts.lastCheck, ...(board.isExam ? [] : [texts.help]), texts.quiet].map(
-                  (title) => (
-                    <th key={title} scope="col" class={title === texts.lastCheck ? "last-check" : undefined}>
-                      {title}
-                    </th>
-                  ),
-                )}
-                <td />
-              </tr>
-            </thead>
-            <tbody>
-              {learners.map((learner) => (
-                <Learner key={learner.id} learner={learner} board={board} texts={texts} actions={actions} />
-              ))}
-            </tbody>
-          </table>
-        )}
+        {board && <LearnerTable board={board} texts={texts} actions={actions} />}
       </main>
     </>
   );

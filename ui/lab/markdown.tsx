@@ -45,7 +45,7 @@ function renderNode(
       return token.hidden ? content : <p>{content}</p>;
     case "table_open":
       return (
-        // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable area must be reachable with the keyboard
         <div class="table-scroller" tabIndex={0}>
           <table>{content}</table>
         </div>

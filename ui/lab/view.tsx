@@ -143,10 +143,34 @@ function StepFeedback({
   );
 }
 
+/** Renders the lab's title, the progress and the title of the current step. */
+function LabHeading({ state: { course }, texts }: Omit<LabProps, "actions">) {
+  const { title, exam, now: currentStep, step: stepIndex, steps: stepCount } = course;
+  const stepNumber = Math.min(stepIndex + 1, stepCount);
+  const { stepsDone, isFinished } = completionOf(course, stepCount);
+  return (
+    <div class="lab-heading">
+      <p class="course" title={title}>
+        {renderInline(title)}
+      </p>
+      <div class="lab-progress">
+        {currentStep && <p>{texts.step(stepNumber, stepCount)}</p>}
+        <progress
+          max={stepCount}
+          value={exam ? stepNumber : stepsDone}
+          aria-label={texts.step(stepNumber, stepCount)}
+        />
+        {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
+      </div>
+      <h2 id="lab">{currentStep && !isFinished ? renderInline(currentStep.title) : `✓ ${texts.finished}`}</h2>
+    </div>
+  );
+}
+
 /** Renders the lab panel. Only its text scrolls, so the heading and buttons stay visible. */
 export function Lab({ state, texts, actions }: LabProps) {
   const { course, result } = state;
-  const { title, intro, exam, terminal: hasTerminal, again: restartCommand } = course;
+  const { intro, exam, terminal: hasTerminal, again: restartCommand } = course;
   const { now: currentStep, step: stepIndex, steps: stepCount, begun: stepStartedAt } = course;
   const renderCodeButton: CodeButtonRenderer = (code) =>
     hasTerminal && (
@@ -154,27 +178,12 @@ export function Lab({ state, texts, actions }: LabProps) {
         {texts.copyToTerminal}
       </button>
     );
-  const stepNumber = Math.min(stepIndex + 1, stepCount);
-  const { stepsDone, isFinished } = completionOf(course, stepCount);
+  const { isFinished } = completionOf(course, stepCount);
   return (
     <section class="lab" aria-labelledby="lab">
-      <div class="lab-heading">
-        <p class="course" title={title}>
-          {renderInline(title)}
-        </p>
-        <div class="lab-progress">
-          {currentStep && <p>{texts.step(stepNumber, stepCount)}</p>}
-          <progress
-            max={stepCount}
-            value={exam ? stepNumber : stepsDone}
-            aria-label={texts.step(stepNumber, stepCount)}
-          />
-          {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
-        </div>
-        <h2 id="lab">{currentStep && !isFinished ? renderInline(currentStep.title) : `✓ ${texts.finished}`}</h2>
-      </div>
+      <LabHeading state={state} texts={texts} />
       {/* The key changes when a step starts or is reset, which scrolls the text back to the top. */}
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable area must be reachable with the keyboard */}
       <div key={stepStartedAt} class="lab-text" tabIndex={0}>
         {currentStep && stepIndex === 0 && intro && (
           <div class="intro">

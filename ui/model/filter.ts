@@ -17,6 +17,12 @@ export function createMatcher(query: string): (text: string) => boolean {
   };
 }
 
+/** Returns an object's labels or, for a Service, its selector. */
+function searchableLabelsOf(object: ObjectSummary): Readonly<Record<string, string>> | undefined {
+  if (object.kind === "Service") return object.selector;
+  return "labels" in object ? object.labels : undefined;
+}
+
 /** Joins an object's searchable fields into one string. */
 function searchTextOf(object: ObjectSummary): string {
   const parts = [object.name];
@@ -25,7 +31,7 @@ function searchTextOf(object: ObjectSummary): string {
   if ("storageClass" in object && object.storageClass) parts.push(object.storageClass);
   if (object.kind === "Pod" && object.node) parts.push(object.node);
   if (object.kind === "Ingress") parts.push(...object.routes.map(({ from }) => from));
-  const labels = object.kind === "Service" ? object.selector : "labels" in object ? object.labels : undefined;
+  const labels = searchableLabelsOf(object);
   for (const name in labels) parts.push(`${name}=${labels[name]}`);
   return parts.join(" ");
 }
@@ -36,13 +42,14 @@ const volumeKey = (name = ""): string => keyOf("PersistentVolume", "", name);
  * Keeps the objects with the given keys, and the workloads, Services and nodes of the given pods. With `withRelated`,
  * it also keeps their Ingresses and claims.
  */
-function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: boolean): ViewModel {
+function keepOnly(model: ViewModel, keys: ReadonlySet<string>, { withRelated }: { withRelated: boolean }): ViewModel {
   const isKept = ({ key }: { readonly key: string }): boolean => keys.has(key);
   const services = model.services.flatMap((service) => {
     const endpoints = isKept(service) ? service.endpoints : service.endpoints.filter(isKept);
     return isKept(service) || endpoints.length > 0 ? { ...service, endpoints } : [];
   });
   const serviceKeys = new Set(services.map(({ key }) => key));
+
   const groups = model.groups.flatMap((group) => {
     const slots = group.slots.filter(isKept);
     const retainedClaims = group.retainedClaims.filter((claim) => keys.has(summaryKey(claim)));
@@ -53,6 +60,7 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: bool
       slots.flatMap(({ claims }) => claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name))),
     ),
   );
+
   return {
     ...model,
     services,
@@ -71,6 +79,57 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: bool
   };
 }
 
+type SearchMatcher = (text: string) => boolean;
+
+function addDnsMatches(keys: Set<string>, model: ViewModel, matches: SearchMatcher): void {
+  for (const [key, names] of model.dnsNames) {
+    if (names.some(matches)) keys.add(key);
+  }
+  for (const { key, service } of model.services) {
+    if (service.dnsName && matches(service.dnsName)) keys.add(key);
+  }
+}
+
+function addServicesOfIngresses(keys: Set<string>, model: ViewModel): void {
+  for (const { key, routes } of model.ingresses) {
+    if (!keys.has(key)) continue;
+    for (const { to } of routes) if (to) keys.add(to);
+  }
+}
+
+function addPodsOfServices(keys: Set<string>, model: ViewModel): void {
+  for (const { key, endpoints } of model.services) {
+    if (!keys.has(key)) continue;
+    for (const pod of endpoints) if (pod.key) keys.add(pod.key);
+  }
+}
+
+/** For each claim or volume in `keys`, adds the claim and the pods that use it. */
+function addUsersOfStorage(keys: Set<string>, model: ViewModel): void {
+  for (const { key, claim, pods } of model.volumes.claims) {
+    if (!keys.has(key) && !keys.has(volumeKey(claim.volume))) continue;
+    for (const related of [key, ...pods]) keys.add(related);
+  }
+}
+
+/** Adds the pods and retained claims of the workloads in `keys`. */
+function addMembersOfWorkloads(keys: Set<string>, model: ViewModel): void {
+  for (const { key, slots, retainedClaims } of model.groups) {
+    if (!keys.has(key)) continue;
+    for (const slot of slots) keys.add(slot.key);
+    for (const claim of retainedClaims) keys.add(summaryKey(claim));
+  }
+}
+
+/** Matches the names of expected pods that do not exist yet, and therefore are not in the snapshot. */
+function addExpectedPodMatches(keys: Set<string>, model: ViewModel, matches: SearchMatcher): void {
+  for (const { slots } of model.groups) {
+    for (const slot of slots) {
+      if (!slot.pod && matches(slot.name)) keys.add(slot.key);
+    }
+  }
+}
+
 /**
  * Filters the model to the objects that match a search query. Also keeps the pods of those objects, and the Services,
  * Ingresses and storage of those pods.
@@ -83,31 +142,15 @@ export function search(model: ViewModel, query: string): ViewModel {
     if (object.kind !== "Event" && matches(searchTextOf(object))) keys.add(key);
   // Search DNS names only if the query has a dot. Otherwise, words such as "svc", "cluster" and "local" would match
   // every name.
-  if (query.includes(".")) {
-    for (const [key, names] of model.dnsNames) if (names.some(matches)) keys.add(key);
-    for (const { key, service } of model.services) if (service.dnsName && matches(service.dnsName)) keys.add(key);
-  }
+  if (query.includes(".")) addDnsMatches(keys, model, matches);
 
-  // Extend the matches: from Ingresses to their Services, and from Services, storage and workloads to their pods.
-  for (const { key, routes } of model.ingresses) {
-    if (!keys.has(key)) continue;
-    for (const { to } of routes) if (to) keys.add(to);
-  }
-  for (const { key, endpoints } of model.services) {
-    if (!keys.has(key)) continue;
-    for (const pod of endpoints) if (pod.key) keys.add(pod.key);
-  }
-  for (const { key, claim, pods } of model.volumes.claims) {
-    if (!keys.has(key) && !keys.has(volumeKey(claim.volume))) continue;
-    for (const related of [key, ...pods]) keys.add(related);
-  }
-  for (const { key, slots, retainedClaims } of model.groups) {
-    const isFound = keys.has(key);
-    // An expected pod that does not exist yet is not in the snapshot, so its name is matched here.
-    for (const slot of slots) if (isFound || (!slot.pod && matches(slot.name))) keys.add(slot.key);
-    if (isFound) for (const claim of retainedClaims) keys.add(summaryKey(claim));
-  }
-  return keepOnly(model, keys, true);
+  // Each step extends the keys that the earlier steps have found.
+  addServicesOfIngresses(keys, model);
+  addPodsOfServices(keys, model);
+  addUsersOfStorage(keys, model);
+  addMembersOfWorkloads(keys, model);
+  addExpectedPodMatches(keys, model, matches);
+  return keepOnly(model, keys, { withRelated: true });
 }
 
 /** Whether a pod has a problem. A finished pod counts only if it failed and its workload is incomplete. */
@@ -116,24 +159,26 @@ function hasProblem({ look, pod, nodeTrouble }: PodSlot, { wanted, ready }: Work
   return look !== "ready" || nodeTrouble !== undefined;
 }
 
+/**
+ * Whether a workload has too few ready pods. Jobs are exempt, because a healthy running Job has fewer completions than
+ * desired.
+ */
+const lacksReadyPods = ({ kind, wanted = 0, ready }: WorkloadModel): boolean => kind !== "Job" && ready < wanted;
+
 /** Filters the model to objects with problems. `withRelated` adds their pods' Ingresses and claims, for the map. */
 export function filterToProblems(
   model: ViewModel,
   waits: ReadonlyMap<string, ShownReason>,
   withRelated: boolean,
 ): ViewModel {
-  const keys = new Set<string>();
-  for (const group of model.groups) {
-    const { key, kind, slots, wanted = 0, ready } = group;
-    // Skip the count for Jobs, because a healthy running Job has fewer completions than desired.
-    if ((kind !== "Job" && ready < wanted) || waits.get(key)?.isStuck) keys.add(key);
-    for (const slot of slots) if (hasProblem(slot, group)) keys.add(slot.key);
-  }
-  for (const { key, condition } of model.services) if (condition !== "serving") keys.add(key);
-  for (const { key, routes } of model.ingresses) if (routes.some(({ isMissing }) => isMissing)) keys.add(key);
-  for (const { key, condition } of model.volumes.claims)
-    if (condition !== "bound" && condition !== "waitsForPod") keys.add(key);
-  for (const { key, condition } of model.volumes.unbound) if (condition === "failed") keys.add(key);
-  for (const { key, node } of model.nodes) if (node && (nodeProblem(node) || node.cordoned)) keys.add(key);
-  return keepOnly(model, keys, withRelated);
+  const problems = [
+    ...model.groups.filter((group) => lacksReadyPods(group) || waits.get(group.key)?.isStuck),
+    ...model.groups.flatMap((group) => group.slots.filter((slot) => hasProblem(slot, group))),
+    ...model.services.filter(({ condition }) => condition !== "serving"),
+    ...model.ingresses.filter(({ routes }) => routes.some(({ isMissing }) => isMissing)),
+    ...model.volumes.claims.filter(({ condition }) => condition !== "bound" && condition !== "waitsForPod"),
+    ...model.volumes.unbound.filter(({ condition }) => condition === "failed"),
+    ...model.nodes.filter(({ node }) => node && (nodeProblem(node) || node.cordoned)),
+  ];
+  return keepOnly(model, new Set(problems.map(({ key }) => key)), { withRelated });
 }

@@ -1,7 +1,6 @@
 /**
- * Paths into a kind's objects, as rules and selectable fields name them: `.spec.size`, `.spec['odd.name']`,
- * `.labels.key`.
- * Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go ValidFieldPath.
+ * Parses the field paths of CEL rules and selectable fields, such as `.spec.size`, `.spec['odd.name']` and
+ * `.labels.key`. Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go ValidFieldPath.
  */
 import type { Structural } from "./structural.js";
 
@@ -40,6 +39,16 @@ function stepTo(schema: Structural | undefined, name: string): { key: boolean; s
   throw new BadPath("does not refer to a valid field");
 }
 
+/** Removes a token's single quotes, and resolves its escape sequences. */
+function unquote(token: string): string {
+  if (!/^'[\s\S]*'$/.test(token)) throw new BadPath(`expected single quoted string but got ${token}`);
+  return token.slice(1, -1).replace(/\\(.)/g, (escaped, letter: string) => {
+    const char = ESCAPES[letter];
+    if (char === undefined) throw new BadPath(`invalid string literal: invalid escape char ${escaped}`);
+    return char;
+  });
+}
+
 function parse(text: string, root: Structural, allowBrackets: boolean): FieldPath {
   const tokens = text.match(TOKEN) ?? [];
   const steps: { name: string; key: boolean }[] = [];
@@ -50,24 +59,19 @@ function parse(text: string, root: Structural, allowBrackets: boolean): FieldPat
     if (token === undefined) throw new BadPath("unexpected end of JSON path");
     return token;
   };
+
   while (index < tokens.length) {
     const opening = takeToken();
-    if (opening !== "[" && opening !== ".") throw new BadPath(`expected [ or . but got: ${opening}`);
-    if (opening === "[" && !allowBrackets) throw new BadPath("array notation is not allowed");
-    let name = takeToken();
-    if (opening === "[") {
-      if (!/^'[\s\S]*'$/.test(name) || name.length < 2)
-        throw new BadPath(`expected single quoted string but got ${name}`);
-      name = name.slice(1, -1).replace(/\\(.)/g, (escaped, c: string) => {
-        const char = ESCAPES[c];
-        if (char === undefined) throw new BadPath(`invalid string literal: invalid escape char ${escaped}`);
-        return char;
-      });
-    }
+    const isBracketed = opening === "[";
+    if (!isBracketed && opening !== ".") throw new BadPath(`expected [ or . but got: ${opening}`);
+    if (isBracketed && !allowBrackets) throw new BadPath("array notation is not allowed");
+
+    const name = isBracketed ? unquote(takeToken()) : takeToken();
     const found = stepTo(schema, name);
     steps.push({ name, key: found.key });
     schema = found.schema;
-    if (opening === "[") {
+
+    if (isBracketed) {
       const closing = takeToken();
       if (closing !== "]") throw new BadPath(`expected ] but got ${closing}`);
     }
@@ -75,7 +79,7 @@ function parse(text: string, root: Structural, allowBrackets: boolean): FieldPat
   return { steps, schema };
 }
 
-/** Resolves a path against a schema, or returns an error. `brackets` allows the `['name']` syntax. */
+/** Resolves a path against a schema, or returns an error. `allowBrackets` allows the `['name']` syntax. */
 export function fieldPath(
   text: string,
   schema: Structural,

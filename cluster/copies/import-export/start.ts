@@ -8,7 +8,7 @@ import { importInto } from "./import.js";
 import { type ManifestObject, readPath } from "./read.js";
 
 /** The imported objects that a cluster starts with. */
-interface StartObjects {
+export interface StartObjects {
   readonly manifests: readonly ManifestObject[];
   /**
    * Whether the files replace one of a new cluster's default nodes, classes or drivers. An export replaces all defaults

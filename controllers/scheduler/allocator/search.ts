@@ -24,8 +24,8 @@ import {
 } from "./requests.js";
 
 /**
- * Limits the device search for one pod, across all nodes. The initial number of steps takes about half a second.
- * Upstream instead allows ten seconds per node.
+ * Limits the device search for one pod, across all nodes. Using up a new budget takes about half a second. Upstream
+ * instead allows ten seconds per node.
  */
 export interface SearchBudget {
   steps: number;
@@ -67,6 +67,9 @@ interface SearchPosition {
   readonly option: RequestOption;
 }
 
+/** Reverts a step of the search, for backtracking. */
+type UndoAllocation = () => void;
+
 export class DeviceSearch {
   readonly claims: readonly ClaimSearch[];
   private readonly candidates: readonly DeviceCandidate[];
@@ -97,10 +100,11 @@ export class DeviceSearch {
   /** Returns whether all claims can be satisfied, and stores the result in `claims`. */
   run(): boolean {
     for (const { claim, requests } of this.claims) {
-      const minDevices = requests.reduce(
-        (sum, options) => sum + Math.min(...options.map((option) => this.resolveDeviceCount(claim, option))),
-        0,
-      );
+      let minDevices = 0;
+      for (const options of requests) {
+        const deviceCounts = options.map((option) => this.resolveDeviceCount(claim, option));
+        minDevices += Math.min(...deviceCounts);
+      }
       if (minDevices > MAX_DEVICES)
         throw new AllocationError(
           `claim ${nameOfClaim(claim)}: number of requested devices ${minDevices} exceeds the claim limit of ${MAX_DEVICES}`,
@@ -152,14 +156,16 @@ export class DeviceSearch {
     const wantedCount = allModeDevices?.length ?? option.request.count ?? 1;
     if (wantedCount === 0) return "none";
     if (allocatedCount >= wantedCount) return this.searchRequest(position.claimIndex, position.requestIndex + 1);
-    if (chosen.length + wantedCount - allocatedCount > MAX_DEVICES) return "full";
+    const missingCount = wantedCount - allocatedCount;
+    if (chosen.length + missingCount > MAX_DEVICES) return "full";
+
     // With `allocationMode: All`, every matching device is needed and their order does not matter, so try only the next
     // one. Otherwise try each remaining candidate.
-    const [first, end] = allModeDevices
-      ? [allocatedCount, allocatedCount + 1]
-      : [firstUntriedIndex, this.candidates.length];
+    const candidates = allModeDevices ?? this.candidates;
+    const first = allModeDevices ? allocatedCount : firstUntriedIndex;
+    const end = allModeDevices ? first + 1 : candidates.length;
     for (let i = first; i < end; i++) {
-      const candidate = (allModeDevices ?? this.candidates)[i];
+      const candidate = candidates[i];
       if (!this.isFree(position, candidate) || !this.selects(claim, option, candidate)) continue;
       const rollBack = this.tryAllocate(position, candidate);
       if (!rollBack) continue;
@@ -177,7 +183,8 @@ export class DeviceSearch {
    */
   private isFree({ claimIndex, option }: SearchPosition, { id }: DeviceCandidate): boolean {
     const holders = this.holdersByDevice.get(id);
-    return option.adminAccess ? !holders?.includes(claimIndex) : !holders?.length && !this.input.allocated.isTaken(id);
+    if (option.adminAccess) return !holders?.includes(claimIndex);
+    return !holders?.length && !this.input.allocated.isTaken(id);
   }
 
   /** Whether the device matches the CEL selectors of both the DeviceClass and the request. */
@@ -205,6 +212,7 @@ export class DeviceSearch {
     return verdict;
   }
 
+  /** Returns the capacity that the request would consume, or undefined if the device cannot provide that capacity. */
   private capacityConsumedBy(
     { request }: RequestOption,
     { id, device }: DeviceCandidate,
@@ -219,23 +227,23 @@ export class DeviceSearch {
   }
 
   /** Allocates the device to the request. Returns an undo function, or undefined if the device cannot be used. */
-  private tryAllocate({ claimIndex, option }: SearchPosition, candidate: DeviceCandidate): (() => void) | undefined {
+  private tryAllocate(position: SearchPosition, candidate: DeviceCandidate): UndoAllocation | undefined {
+    const { claimIndex, option } = position;
     const { id, device, pool } = candidate;
-    const { claim, constraints, chosen } = this.claims[claimIndex];
+    const { claim, constraints } = this.claims[claimIndex];
     const consumed = this.capacityConsumedBy(option, candidate);
     if (!consumed || hasUntoleratedTaint(candidate, option)) return undefined;
-    const undoSteps: (() => void)[] = [];
+
+    const undoSteps: UndoAllocation[] = [];
     const rollBack = (): void => {
       for (const step of undoSteps.reverse()) step();
     };
-    const isShared = device.allowMultipleAllocations === true;
-    // A shared device consumes its pool's counters only once, on its first allocation.
-    const hasConsumedCounters = isShared && (this.input.allocated.sharesOf(id) ?? this.shared.get(id)) !== undefined;
-    if (!hasConsumedCounters && device.consumesCounters?.length) {
+    if (this.needsCounters(candidate)) {
       const counters = this.countersOf(pool);
       if (!counters.tryConsume(device)) return undefined;
       undoSteps.push(() => counters.release(device));
     }
+
     for (const constraint of constraints) {
       if (constraint.tryAdd(option, candidate)) {
         undoSteps.push(() => constraint.remove(option));
@@ -248,18 +256,45 @@ export class DeviceSearch {
         `${requestLabel}: cannot add device ${id} because a claim constraint would not be satisfied`,
       );
     }
-    if (isShared) {
-      this.shared.add(id, consumed);
-      undoSteps.push(() => this.shared.remove(id, consumed));
-    } else {
-      const holders = this.holdersByDevice.get(id) ?? [];
-      holders.push(claimIndex);
-      this.holdersByDevice.set(id, holders);
-      undoSteps.push(() => holders.pop());
-    }
-    chosen.push({ option, candidate, ...(isShared ? { share: consumed } : {}) });
-    undoSteps.push(() => chosen.pop());
+
+    undoSteps.push(this.recordChoice(position, candidate, consumed));
     return rollBack;
+  }
+
+  /**
+   * Whether allocating the device consumes counters of its pool. For a shared device, only the first allocation does.
+   */
+  private needsCounters({ id, device }: DeviceCandidate): boolean {
+    if (!device.consumesCounters?.length) return false;
+    if (!device.allowMultipleAllocations) return true;
+    return this.input.allocated.sharesOf(id) === undefined && this.shared.get(id) === undefined;
+  }
+
+  /** Adds the device to the claim's chosen devices, and marks the device, or a share of it, as in use. */
+  private recordChoice(
+    { claimIndex, option }: SearchPosition,
+    candidate: DeviceCandidate,
+    consumed: Record<string, string>,
+  ): UndoAllocation {
+    const { id, device } = candidate;
+    const { chosen } = this.claims[claimIndex];
+    if (device.allowMultipleAllocations) {
+      this.shared.add(id, consumed);
+      chosen.push({ option, candidate, share: consumed });
+      return () => {
+        chosen.pop();
+        this.shared.remove(id, consumed);
+      };
+    }
+
+    const holders = this.holdersByDevice.get(id) ?? [];
+    holders.push(claimIndex);
+    this.holdersByDevice.set(id, holders);
+    chosen.push({ option, candidate });
+    return () => {
+      chosen.pop();
+      holders.pop();
+    };
   }
 }
 

@@ -42,33 +42,48 @@ export type ResizePlan =
   | { readonly do: "resize"; readonly size: string; readonly isNewSize: boolean };
 
 /**
- * Plans the next resize step. If the user changes the requested size during an expansion, that expansion finishes
- * first. If it has definitely failed, the new size applies instead, so that a user can lower a request that was too
- * large.
+ * Returns the size to request from the driver, or undefined if the expansion is waiting for a node. If the user changes
+ * the requested size during an expansion, that expansion finishes first. If the expansion has definitely failed, the
+ * new size applies instead, so that a user can lower a request that was too large.
  */
+function chooseTargetSize(
+  claim: PersistentVolumeClaim,
+  volume: PersistentVolume,
+  retryState: ResizeRetryState,
+): string | undefined {
+  const requestedSize = requestedStorage(claim);
+  const lastAttemptedSize = lastAttemptedSizeOf(claim);
+  const sizeInProgress = lastAttemptedSize ?? requestedSize;
+  const capacity = amount(volumeCapacity(volume));
+  const state = resizeState(claim);
+  const isWaitingForNode = state === "NodeResizePending" || state === "NodeResizeInProgress";
+
+  if (capacity < amount(requestedSize)) {
+    if (isWaitingForNode) return capacity >= amount(sizeInProgress) ? undefined : sizeInProgress;
+    if (state === "NodeResizeInfeasible") return sizeInProgress;
+    if (state === "ControllerResizeInProgress" && !retryState.finalError) return sizeInProgress;
+    return requestedSize;
+  }
+
+  // The volume is already large enough, so only the node expansion or the status update remains.
+  if (isWaitingForNode) return undefined;
+  if (!state && lastAttemptedSize === undefined && isFileSystemPending(claim)) return undefined;
+  return sizeInProgress;
+}
+
+/** The size that the last resize attempt requested from the driver. */
+const lastAttemptedSizeOf = (claim: PersistentVolumeClaim): string | undefined =>
+  claim.status?.allocatedResources?.storage;
+
+/** Plans the next resize step. */
 export function planResize(
   claim: PersistentVolumeClaim,
   volume: PersistentVolume,
   retryState: ResizeRetryState,
 ): ResizePlan {
-  const requestedSize = requestedStorage(claim);
-  // The size that the last resize attempt requested from the driver.
-  const lastAttemptedSize = claim.status?.allocatedResources?.storage;
-  const state = resizeState(claim);
-  let size = requestedSize;
-  if (amount(volumeCapacity(volume)) < amount(requestedSize)) {
-    if (state === "NodeResizeInfeasible") size = lastAttemptedSize ?? requestedSize;
-    else if (state === "NodeResizePending" || state === "NodeResizeInProgress") {
-      size = lastAttemptedSize ?? requestedSize;
-      if (amount(volumeCapacity(volume)) >= amount(size)) return { do: "nothing" };
-    } else if (state === "ControllerResizeInProgress" && !retryState.finalError)
-      size = lastAttemptedSize ?? requestedSize;
-  } else {
-    // The volume is already large enough, so only the node expansion or the status update remains.
-    if (state === "NodeResizePending" || state === "NodeResizeInProgress") return { do: "nothing" };
-    if (!state && lastAttemptedSize === undefined && isFileSystemPending(claim)) return { do: "nothing" };
-    size = lastAttemptedSize ?? requestedSize;
-  }
+  const size = chooseTargetSize(claim, volume, retryState);
+  if (size === undefined) return { do: "nothing" };
+  const lastAttemptedSize = lastAttemptedSizeOf(claim);
   const isNewSize = lastAttemptedSize === undefined || amount(lastAttemptedSize) !== amount(size);
   return !isNewSize && retryState.isRetryDelayed ? { do: "wait" } : { do: "resize", size, isNewSize };
 }
@@ -98,8 +113,9 @@ export function markResizeStarted(
   plan: ResizePlan & { do: "resize" },
   time: string,
 ): PersistentVolumeClaim {
+  const keepOldConditions = !plan.isNewSize;
   return withClaimStatus(withoutAnnotation(claim, NODE_EXPANSION_NOT_REQUIRED), {
-    conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", time)], !plan.isNewSize),
+    conditions: mergeResizeConditions(claim.status?.conditions, [condition("Resizing", time)], keepOldConditions),
     allocatedResources: { ...claim.status?.allocatedResources, storage: plan.size },
     ...(plan.isNewSize && { allocatedResourceStatuses: resizeStates(claim, "ControllerResizeInProgress") }),
   });

@@ -35,7 +35,6 @@ export function planContentStep(
   { hasDriver, snapshotClass }: ContentPlanInput,
 ): ContentAction {
   const { metadata, spec, status } = content;
-  const { volumeHandle, snapshotHandle } = spec.source;
   const isProtected = hasFinalizer(content, CONTENT_PROTECTION);
   if (!metadata.deletionTimestamp && spec.volumeSnapshotRef.uid && !isProtected) return { do: "protect" };
   if (!hasDriver || (snapshotClass && snapshotClass.driver !== spec.driver)) return { do: "nothing" };
@@ -45,11 +44,21 @@ export function planContentStep(
     return { do: isProtected ? "release" : "nothing" };
   }
   if (status?.readyToUse) return { do: "nothing" };
+  return planUnreadyContent(content, snapshotClass);
+}
+
+/** Plans to import or create the snapshot on the storage system. */
+function planUnreadyContent(
+  { metadata, spec }: VolumeSnapshotContent,
+  snapshotClass: VolumeSnapshotClass | undefined,
+): ContentAction {
+  const { volumeHandle, snapshotHandle } = spec.source;
   const { volumeSnapshotClassName: className } = spec;
   const missingClassError =
     className !== undefined && !snapshotClass
       ? `volumesnapshotclass.${SNAPSHOT_GROUP} "${className}" not found`
       : undefined;
+
   // A source with `snapshotHandle` imports an existing snapshot, and one with `volumeHandle` asks for a new one.
   if (snapshotHandle !== undefined) {
     if (missingClassError === undefined) return { do: "find", snapshotHandle };
@@ -58,6 +67,7 @@ export function planContentStep(
       error: `failed to get snapshot class ${className} for snapshot content ${metadata.name}: ${missingClassError}`,
     };
   }
+
   if (volumeHandle === undefined) return { do: "nothing" };
   if (snapshotClass) return planCreateSnapshot(volumeHandle, snapshotClass.parameters ?? {});
   const message = missingClassError ?? `failed to take snapshot ${metadata.name} without a snapshot class`;
@@ -94,10 +104,13 @@ function planCreateSnapshot(volumeHandle: string, parameters: Readonly<Record<st
  * Whether a terminating VolumeSnapshotContent can be cleaned up, because its VolumeSnapshot is being deleted or it was
  * never bound to one. Source: shouldDelete.
  */
-const isAbandoned = ({ metadata, spec }: VolumeSnapshotContent): boolean =>
-  metadata.deletionTimestamp !== undefined &&
-  (metadata.annotations?.[BEING_DELETED] !== undefined ||
-    (spec.source.snapshotHandle !== undefined && !spec.volumeSnapshotRef.uid));
+function isAbandoned({ metadata, spec }: VolumeSnapshotContent): boolean {
+  if (metadata.deletionTimestamp === undefined) return false;
+  const isUnboundImport = spec.source.snapshotHandle !== undefined && !spec.volumeSnapshotRef.uid;
+  return isUnboundImport || metadata.annotations?.[BEING_DELETED] !== undefined;
+}
+
+const NANOSECONDS_PER_MS = 1_000_000n;
 
 /**
  * Builds the VolumeSnapshotContent's status for a snapshot that is ready to use. Source: updateSnapshotContentStatus.
@@ -105,7 +118,7 @@ const isAbandoned = ({ metadata, spec }: VolumeSnapshotContent): boolean =>
 export const readyStatus = ({ handle, size, created }: TakenSnapshot): ContentStatus => ({
   snapshotHandle: handle,
   readyToUse: true,
-  creationTime: BigInt(Math.round(created)) * 1_000_000n,
+  creationTime: BigInt(Math.round(created)) * NANOSECONDS_PER_MS,
   ...(size > 0 && { restoreSize: size }),
 });
 

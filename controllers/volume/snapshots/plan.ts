@@ -65,34 +65,40 @@ const fail = (reason: string, message: string, { keepsReadiness = false } = {}):
 
 export function planSnapshot(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
   const { metadata, spec } = snapshot;
-  const claim =
-    spec.source.persistentVolumeClaimName === undefined
-      ? undefined
-      : input.claim(spec.source.persistentVolumeClaimName);
+  const claimName = spec.source.persistentVolumeClaimName;
+  const claim = claimName === undefined ? undefined : input.claim(claimName);
   if (claim && hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION) && !input.hasPendingSnapshot(claim.metadata.name ?? ""))
     return { do: "release-claim", claim };
   if (metadata.deletionTimestamp) return planDeletion(snapshot, input);
+
   const classAction = planClass(snapshot, input);
   if (classAction) return classAction;
-  const content =
-    spec.source.volumeSnapshotContentName === undefined
-      ? findDynamicContent(snapshot, input)
-      : findPreprovisionedContent(snapshot, input);
+
+  const isPreprovisioned = spec.source.volumeSnapshotContentName !== undefined;
+  const content = isPreprovisioned ? findPreprovisionedContent(snapshot, input) : findDynamicContent(snapshot, input);
   // The lookup returns a failure action if the content does not match the snapshot.
   if (content && "do" in content) return content;
-  const missingFinalizers = [
-    AS_SOURCE_PROTECTION,
-    ...(content?.spec.deletionPolicy === "Delete" && snapshot.status?.boundVolumeSnapshotContentName
-      ? [BOUND_PROTECTION]
-      : []),
-  ].filter((finalizer) => !hasFinalizer(snapshot, finalizer));
-  if (missingFinalizers.length > 0)
-    return { do: "set-finalizers", finalizers: [...(metadata.finalizers ?? []), ...missingFinalizers] };
+
+  const finalizerAction = planFinalizers(snapshot, content);
+  if (finalizerAction) return finalizerAction;
+
   if (snapshot.status?.readyToUse && snapshot.status.boundVolumeSnapshotContentName) return planReady(snapshot, input);
   if (content) return planBinding(snapshot, content);
-  if (spec.source.volumeSnapshotContentName !== undefined)
-    return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
+  if (isPreprovisioned) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
   return planContentCreation(snapshot, claim, input);
+}
+
+/** Plans to add the snapshot's missing finalizers. Returns undefined if none is missing. */
+function planFinalizers(
+  snapshot: VolumeSnapshot,
+  content: VolumeSnapshotContent | undefined,
+): SnapshotAction | undefined {
+  const required = [AS_SOURCE_PROTECTION];
+  if (content?.spec.deletionPolicy === "Delete" && snapshot.status?.boundVolumeSnapshotContentName)
+    required.push(BOUND_PROTECTION);
+  const missing = required.filter((finalizer) => !hasFinalizer(snapshot, finalizer));
+  if (missing.length === 0) return undefined;
+  return { do: "set-finalizers", finalizers: [...(snapshot.metadata.finalizers ?? []), ...missing] };
 }
 
 /** The name of the VolumeSnapshotContent that the controller creates for a snapshot. */
@@ -113,6 +119,10 @@ function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snapshot
     );
   }
   if (source.volumeSnapshotContentName !== undefined) return undefined;
+  return planDefaultClass(snapshot, input);
+}
+
+function planDefaultClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
   const failed = (cause: string): SnapshotAction =>
     fail("SetDefaultSnapshotClassFailed", `Failed to set default snapshot class with error ${cause}`, {
       keepsReadiness: true,
@@ -121,6 +131,7 @@ function planClass(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snapshot
   if (typeof volume === "string") return failed(volume);
   const driver = volume.spec.csi?.driver;
   if (driver === undefined) return failed(`snapshotting non-CSI volumes is not supported, snapshot:${keyOf(snapshot)}`);
+
   const defaults = input
     .classes()
     .filter(
@@ -208,12 +219,14 @@ function planContentCreation(
     fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${cause}`);
   const updateFailed = (name: string | undefined, cause: string): SnapshotAction =>
     failed(`snapshot controller failed to update ${name} on API server: ${cause}`);
+
   const { name, namespace, uid, resourceVersion } = snapshot.metadata;
   if (!claim) return updateFailed(name, "cannot get claim from snapshot");
   if (!hasFinalizer(claim, CLAIM_AS_SOURCE_PROTECTION)) {
     if (!claim.metadata.deletionTimestamp) return { do: "protect-claim", claim };
     return updateFailed(claim.metadata.name, "cannot add finalizer on claim because it is being deleted");
   }
+
   const volume = findSourceVolume(snapshot, input);
   if (typeof volume === "string")
     return failed(`failed to get input parameters to create snapshot ${name}: ${quote(volume)}`);
@@ -222,6 +235,7 @@ function planContentCreation(
   const { volumeSnapshotClassName } = snapshot.spec;
   const snapshotClass = input.classes().find(({ metadata }) => metadata.name === volumeSnapshotClassName);
   if (!snapshotClass) return { do: "nothing" };
+
   const spec = {
     volumeSnapshotRef: {
       kind: "VolumeSnapshot",
@@ -245,8 +259,8 @@ function planContentCreation(
  */
 function planBinding(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): SnapshotAction {
   const { volumeSnapshotRef: ref, volumeSnapshotClassName } = content.spec;
-  if (!ref.uid || (snapshot.spec.volumeSnapshotClassName !== undefined && volumeSnapshotClassName === undefined))
-    return { do: "bind-content", content };
+  const lacksClass = snapshot.spec.volumeSnapshotClassName !== undefined && volumeSnapshotClassName === undefined;
+  if (!ref.uid || lacksClass) return { do: "bind-content", content };
   return planStatus(snapshot, content);
 }
 
@@ -269,21 +283,23 @@ function planStatus(snapshot: VolumeSnapshot, content: VolumeSnapshotContent): S
     (key) => JSON.stringify(oldStatus[key]) === JSON.stringify(status[key]),
   );
   if (isSame) return { do: "nothing" };
+
   const normalEvent = (reason: string, message: string): SnapshotEvent => ({ type: "Normal", reason, message });
-  const events = [
-    ...(status.creationTime && !oldStatus.creationTime
-      ? [normalEvent("SnapshotCreated", `Snapshot ${keyOf(snapshot)} was successfully created by the CSI driver.`)]
-      : []),
-    ...(readyToUse && !oldStatus.readyToUse
-      ? [normalEvent("SnapshotReady", `Snapshot ${keyOf(snapshot)} is ready to use.`)]
-      : []),
-  ];
+  const events: SnapshotEvent[] = [];
+  if (status.creationTime && !oldStatus.creationTime)
+    events.push(
+      normalEvent("SnapshotCreated", `Snapshot ${keyOf(snapshot)} was successfully created by the CSI driver.`),
+    );
+  if (readyToUse && !oldStatus.readyToUse)
+    events.push(normalEvent("SnapshotReady", `Snapshot ${keyOf(snapshot)} is ready to use.`));
   return { do: "set-status", status, events };
 }
 
-/** Nanoseconds since the epoch as metav1.Time. */
-const formatNanoseconds = (nanoseconds: number | bigint): string =>
-  `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length)}Z`;
+/** Formats nanoseconds since the epoch as a metav1.Time, which has whole seconds. */
+function formatNanoseconds(nanoseconds: number | bigint): string {
+  const milliseconds = Number(BigInt(nanoseconds) / 1_000_000n);
+  return `${new Date(milliseconds).toISOString().slice(0, "YYYY-MM-DDThh:mm:ss".length)}Z`;
+}
 
 /** Checks that a ready snapshot's VolumeSnapshotContent still exists and is bound to it. Source: syncReadySnapshot. */
 function planReady(snapshot: VolumeSnapshot, input: SnapshotPlanInput): SnapshotAction {
@@ -302,6 +318,7 @@ function planDeletion(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snaps
   const { finalizers = [] } = snapshot.metadata;
   if (!finalizers.some((finalizer) => finalizer === AS_SOURCE_PROTECTION || finalizer === BOUND_PROTECTION))
     return { do: "nothing" };
+
   const found = input.content(snapshot.status?.boundVolumeSnapshotContentName ?? contentNameOf(snapshot));
   const content = found && isContentOf(found, snapshot) ? found : undefined;
   const deleteContentFirst = content?.spec.deletionPolicy === "Delete";
@@ -314,8 +331,9 @@ function planDeletion(snapshot: VolumeSnapshot, input: SnapshotPlanInput): Snaps
     if (!content.metadata.annotations?.[BEING_DELETED]) return { do: "mark-content", content };
     if (deleteContentFirst && !content.metadata.deletionTimestamp) return { do: "delete-content", content };
   }
-  const remaining = finalizers.filter(
-    (finalizer) => finalizer !== AS_SOURCE_PROTECTION && (finalizer !== BOUND_PROTECTION || deleteContentFirst),
-  );
+
+  // BOUND_PROTECTION keeps the snapshot until its content is gone.
+  const removable = deleteContentFirst ? [AS_SOURCE_PROTECTION] : [AS_SOURCE_PROTECTION, BOUND_PROTECTION];
+  const remaining = finalizers.filter((finalizer) => !removable.includes(finalizer));
   return remaining.length === finalizers.length ? { do: "nothing" } : { do: "set-finalizers", finalizers: remaining };
 }

@@ -5,10 +5,12 @@ import { RBAC_GROUP } from "../../../api/kinds/rbac/common.js";
 import { role } from "../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../api/kinds/rbac/rolebinding/index.js";
 import { allowsPath, allowsResource } from "../../../api/kinds/rbac/rules.js";
+import type { PolicyRule } from "../../../api/kinds/schema/api/rbac.v1.js";
 import { quote } from "../../../api/machinery/field.js";
 import type { Store } from "../../../storage/store.js";
 import type { UserInfo } from "../../pipeline/types.js";
 import {
+  type AuthorizationAttributes,
   type AuthorizationDecision,
   type Authorizer,
   aggregate,
@@ -48,44 +50,47 @@ export function rbacAuthorizer(store: Store): Authorizer {
     }
     return rules;
   };
-  return createRuleAuthorizer(
-    (user, namespace) => {
-      const userKey = JSON.stringify([user.name, user.groups]);
-      const clusterWide = cached(userKey, () => clusterRules(store, user));
-      return namespace
-        ? [clusterWide, cached(`${namespace} ${userKey}`, () => namespaceRules(store, user, namespace))]
-        : [clusterWide];
-    },
-    // bypass the cache during a write, whose store view may contain uncommitted roles
-    (view) =>
-      createRuleAuthorizer((user, namespace) => [
-        clusterRules(view, user),
-        namespace ? namespaceRules(view, user, namespace) : [],
-      ]),
-  );
+  const resolveCachedRules: RbacRuleResolver = (user, namespace) => {
+    const userKey = JSON.stringify([user.name, user.groups]);
+    const clusterWide = cached(userKey, () => clusterRules(store, user));
+    if (!namespace) return [clusterWide];
+    return [clusterWide, cached(`${namespace} ${userKey}`, () => namespaceRules(store, user, namespace))];
+  };
+  return createRuleAuthorizer(resolveCachedRules, createUncachedAuthorizer);
 }
 
-/** Creates an authorizer from `resolveRules`, which returns a user's rules in a namespace, cluster-wide rules first. */
-function createRuleAuthorizer(
-  resolveRules: (user: UserInfo, namespace: string) => readonly (readonly ResolvedRule[])[],
-  forStoreView?: Authorizer["on"],
-): Authorizer {
+/** Creates the authorizer for use during a write, whose store view may contain uncommitted roles. */
+const createUncachedAuthorizer: Authorizer["on"] = (view) =>
+  createRuleAuthorizer((user, namespace) => [
+    clusterRules(view, user),
+    namespace ? namespaceRules(view, user, namespace) : [],
+  ]);
+
+/** Returns the lists of a user's rules in a namespace, cluster-wide rules first. */
+type RbacRuleResolver = (user: UserInfo, namespace: string) => readonly (readonly ResolvedRule[])[];
+
+const allowsRequest = (rule: PolicyRule, attributes: AuthorizationAttributes): boolean =>
+  isNonResourceRequest(attributes)
+    ? allowsPath(rule, attributes.verb, attributes.path)
+    : allowsResource(rule, attributes);
+
+function decide(attributes: AuthorizationAttributes, resolveRules: RbacRuleResolver): AuthorizationDecision {
+  const namespace = isNonResourceRequest(attributes) ? "" : attributes.namespace;
+  const errors: string[] = [];
+  for (const list of resolveRules(attributes.user, namespace)) {
+    for (const resolved of list) {
+      if ("missing" in resolved) errors.push(missingRoleMessage(resolved));
+      else if (allowsRequest(resolved.rule, attributes))
+        return { allowed: true, reason: `RBAC: allowed by ${describeBinding(resolved)}` };
+    }
+  }
+  return { allowed: false, reason: errors.length ? `RBAC: ${aggregate(errors)}` : "" };
+}
+
+function createRuleAuthorizer(resolveRules: RbacRuleResolver, forStoreView?: Authorizer["on"]): Authorizer {
   return {
     on: forStoreView,
-    authorize(attributes): AuthorizationDecision {
-      const errors: string[] = [];
-      for (const list of resolveRules(attributes.user, isNonResourceRequest(attributes) ? "" : attributes.namespace))
-        for (const resolved of list) {
-          if ("missing" in resolved) errors.push(missingRoleMessage(resolved));
-          else if (
-            isNonResourceRequest(attributes)
-              ? allowsPath(resolved.rule, attributes.verb, attributes.path)
-              : allowsResource(resolved.rule, attributes)
-          )
-            return { allowed: true, reason: `RBAC: allowed by ${describeBinding(resolved)}` };
-        }
-      return { allowed: false, reason: errors.length ? `RBAC: ${aggregate(errors)}` : "" };
-    },
+    authorize: (attributes) => decide(attributes, resolveRules),
     rulesFor(user, namespace): UserRules {
       const effectiveRules = resolveRules(user, namespace).flat();
       return {

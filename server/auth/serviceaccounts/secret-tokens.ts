@@ -43,6 +43,21 @@ export interface SecretTokenOptions {
   readonly track?: TokenTracker;
 }
 
+/** Returns the Secret and the ServiceAccount that a token names. Throws if a claim is missing or inconsistent. */
+function parseSecretClaims(claims: SecretClaims): { namespace: string; secretName: string; name: string; uid: string } {
+  const sub = claims.sub || reject("sub claim is missing");
+  const namespace = claims["kubernetes.io/serviceaccount/namespace"] || reject("namespace claim is missing");
+  const secretName = claims["kubernetes.io/serviceaccount/secret.name"] || reject("secretName claim is missing");
+  const name =
+    claims["kubernetes.io/serviceaccount/service-account.name"] || reject("serviceAccountName claim is missing");
+  const uid =
+    claims["kubernetes.io/serviceaccount/service-account.uid"] || reject("serviceAccountUID claim is missing");
+  if (sub !== subjectOf(namespace, name)) reject("sub claim is invalid");
+  return { namespace, secretName, name, uid };
+}
+
+const formatDay = (time: number): string => new Date(time).toISOString().slice(0, "YYYY-MM-DD".length);
+
 /**
  * Returns the user of a Secret-based token with a verified signature. Throws InvalidCredentialsError if the Secret or
  * account is gone, or the Secret holds a different token. Source: legacyValidator.Validate.
@@ -54,14 +69,7 @@ export function validateSecretToken(
   now: number,
   annotate: AuthenticationRequest["note"],
 ): MaybePromise<UserInfo> {
-  const sub = claims.sub || reject("sub claim is missing");
-  const namespace = claims["kubernetes.io/serviceaccount/namespace"] || reject("namespace claim is missing");
-  const secretName = claims["kubernetes.io/serviceaccount/secret.name"] || reject("secretName claim is missing");
-  const name =
-    claims["kubernetes.io/serviceaccount/service-account.name"] || reject("serviceAccountName claim is missing");
-  const uid =
-    claims["kubernetes.io/serviceaccount/service-account.uid"] || reject("serviceAccountUID claim is missing");
-  if (sub !== subjectOf(namespace, name)) reject("sub claim is invalid");
+  const { namespace, secretName, name, uid } = parseSecretClaims(claims);
 
   const secret = find("secrets", namespace, secretName);
   if (!secret || secret.metadata.deletionTimestamp) reject("Token has been invalidated");
@@ -69,6 +77,7 @@ export function validateSecretToken(
   const presented = Buffer.from(token);
   if (stored.length !== presented.length || !timingSafeEqual(stored, presented))
     reject("Token does not match server's copy");
+
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts "${name}" not found`);
   if (account.metadata.deletionTimestamp) reject(`ServiceAccount ${namespace}/${name} has been deleted`);
   if (account.metadata.uid !== uid)
@@ -76,14 +85,13 @@ export function validateSecretToken(
 
   /** Sets the Secret's last-used label to today unless it is already current, and then calls `next`. */
   const recordUseThen = <T>(next: () => T): MaybePromise<T> => {
-    const [today, tomorrow] = [now, now + DAY_MS].map((at) =>
-      new Date(at).toISOString().slice(0, "YYYY-MM-DD".length),
-    ) as [string, string];
+    const today = formatDay(now);
+    const tomorrow = formatDay(now + DAY_MS);
     const lastUsedDay = secret.metadata.labels?.[LAST_USED];
-    return !track || lastUsedDay === today || lastUsedDay === tomorrow
-      ? next()
-      : track(secret, { [LAST_USED]: today }).then(next);
+    if (!track || lastUsedDay === today || lastUsedDay === tomorrow) return next();
+    return track(secret, { [LAST_USED]: today }).then(next);
   };
+
   if (secret.metadata.labels?.[INVALID_SINCE]) {
     annotate?.("authentication.k8s.io/legacy-token-invalidated", `${secretName}/${namespace}`);
     return recordUseThen(() =>

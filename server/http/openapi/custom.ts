@@ -6,6 +6,8 @@ import { metaParams, type ParamText, pathParam, prettyParam } from "./options.js
 import type { Schemas, SchemaText } from "./schemas.js";
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
+const STATUS_PAYLOAD: Payload = { ref: `${META}.Status` };
+const SCALE_PAYLOAD: Payload = { ref: "io.k8s.api.autoscaling.v1.Scale" };
 const MEDIA_TYPES: readonly string[] = ["application/json", "application/yaml"];
 const PATCH_TYPES: readonly string[] = [
   "application/json-patch+json",
@@ -33,93 +35,161 @@ interface CustomOperation
  * pkg/controller/openapi/builder generateBuilder.
  */
 export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
-  const result: OpenApiOperation[] = [];
-  const kindPayload: Payload = { ref: kind.schema.name };
-  const list: Payload = { ref: listName(kind) };
-  const status: Payload = { ref: `${META}.Status` };
-  const scopePrefix = kind.namespaced ? "Namespaced" : "";
+  const base = routeBaseOf(kind, text);
+  const { objectPayload } = base;
+  const operations = [
+    ...listOperations(base),
+    createOperation(base),
+    deleteCollectionOperation(base),
+    ...itemOperations(base, objectPayload),
+    deleteOperation(base),
+    ...(kind.status ? itemOperations(base, objectPayload, "status") : []),
+    ...(kind.scale ? itemOperations(base, SCALE_PAYLOAD, "scale") : []),
+  ];
+
+  const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
+  return operations.map(({ params, response, codes, ...operation }) => ({
+    ...operation,
+    params: [prettyParam(text), ...params],
+    consumes: operation.method === "patch" ? PATCH_TYPES : MEDIA_TYPES,
+    produces: MEDIA_TYPES,
+    responses: codes.map((code) => ({ code, description: CODES[code] ?? "", payload: response })),
+    gvk,
+  }));
+}
+
+/** The parts that the operations of a custom resource have in common. */
+interface CustomRouteBase {
+  readonly kind: Kind;
+  readonly text: ParamText;
+  readonly objectPayload: Payload;
+  /** The end of an operation ID, such as `NamespacedWidget`. */
+  readonly noun: string;
+  /** The path of the collection across all namespaces. */
+  readonly clusterPath: string;
+  readonly collectionPath: string;
+  /** The path parameters of the collection. */
+  readonly scopeParams: readonly Param[];
+  /** The path parameters of one object. */
+  readonly itemParams: readonly Param[];
+}
+
+function routeBaseOf(kind: Kind, text: ParamText): CustomRouteBase {
   const root = `/apis/${kind.group}/${kind.version}`;
+  const clusterPath = `${root}/${kind.resource}`;
   const scopeParams = kind.namespaced ? [pathParam("namespace", text("request", "namespace"))] : [];
-  const collection = kind.namespaced ? `${root}/namespaces/{namespace}/${kind.resource}` : `${root}/${kind.resource}`;
-  const verbs = kind.verbs ?? ALL_VERBS;
-  const itemParams = [...scopeParams, pathParam("name", `name of the ${kind.kind}`)];
+  return {
+    kind,
+    text,
+    objectPayload: { ref: kind.schema.name },
+    noun: kind.namespaced ? `Namespaced${kind.kind}` : kind.kind,
+    clusterPath,
+    collectionPath: kind.namespaced ? `${root}/namespaces/{namespace}/${kind.resource}` : clusterPath,
+    scopeParams,
+    itemParams: [...scopeParams, pathParam("name", `name of the ${kind.kind}`)],
+  };
+}
+
+const withArticle = (noun: string): string => (/^[aeiou]/i.test(noun) ? `an ${noun}` : `a ${noun}`);
+
+function listOperations({
+  kind,
+  text,
+  noun,
+  clusterPath,
+  collectionPath,
+  scopeParams,
+}: CustomRouteBase): CustomOperation[] {
+  if (!(kind.verbs ?? ALL_VERBS).includes("list")) return [];
+  const listParams = metaParams("ListOptions", text);
+  const list: CustomOperation = {
+    method: "get",
+    action: "list",
+    verb: "list",
+    description: `list objects of kind ${kind.kind}`,
+    response: { ref: listName(kind) },
+    codes: [200],
+    path: collectionPath,
+    noun,
+    params: [...listParams, ...scopeParams],
+  };
+  if (!kind.namespaced) return [list];
+  const listAllNamespaces = { ...list, path: clusterPath, noun: `${kind.kind}ForAllNamespaces`, params: listParams };
+  return [listAllNamespaces, list];
+}
+
+function createOperation({
+  kind,
+  text,
+  noun,
+  collectionPath,
+  scopeParams,
+  objectPayload,
+}: CustomRouteBase): CustomOperation {
+  return {
+    path: collectionPath,
+    method: "post",
+    action: "post",
+    verb: "create",
+    noun,
+    description: `create ${withArticle(kind.kind)}`,
+    params: [...metaParams("CreateOptions", text), ...scopeParams],
+    response: objectPayload,
+    codes: [200, 201, 202],
+    body: { payload: objectPayload, required: true },
+  };
+}
+
+function deleteCollectionOperation({
+  kind,
+  text,
+  noun,
+  collectionPath,
+  scopeParams,
+}: CustomRouteBase): CustomOperation {
+  return {
+    path: collectionPath,
+    method: "delete",
+    action: "deletecollection",
+    verb: "delete",
+    noun: `Collection${noun}`,
+    description: `delete collection of ${kind.kind}`,
+    params: [...metaParams("ListOptions", text), ...scopeParams],
+    response: STATUS_PAYLOAD,
+    codes: [200],
+  };
+}
+
+function deleteOperation({ kind, text, noun, collectionPath, itemParams }: CustomRouteBase): CustomOperation {
+  return {
+    path: `${collectionPath}/{name}`,
+    method: "delete",
+    action: "delete",
+    verb: "delete",
+    noun,
+    description: `delete ${withArticle(kind.kind)}`,
+    params: [...metaParams("DeleteOptions", text), ...itemParams],
+    response: STATUS_PAYLOAD,
+    codes: [200, 202],
+    body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
+  };
+}
+
+/** Returns GET, PUT and PATCH for an object, or for one of its subresources. */
+function itemOperations(base: CustomRouteBase, payload: Payload, subresource = ""): CustomOperation[] {
+  const { kind, text, collectionPath, itemParams } = base;
+  const path = subresource ? `${collectionPath}/{name}/${subresource}` : `${collectionPath}/{name}`;
+  const noun = base.noun + subresource.charAt(0).toUpperCase() + subresource.slice(1);
+  const subject = `${subresource ? `${subresource} of ` : ""}the specified ${kind.kind}`;
+  const commonFields = { path, noun, response: payload };
   const resourceVersion: Param = {
     name: "resourceVersion",
     in: "query",
     type: "string",
     description: text("ListOptions", "resourceVersion"),
   };
-  const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
-  const addOperation = ({ params, response, codes, ...operation }: CustomOperation): void => {
-    result.push({
-      ...operation,
-      params: [prettyParam(text), ...params],
-      consumes: operation.method === "patch" ? PATCH_TYPES : MEDIA_TYPES,
-      produces: MEDIA_TYPES,
-      responses: codes.map((code) => ({ code, description: CODES[code] ?? "", payload: response })),
-      gvk,
-    });
-  };
-  const listParams = metaParams("ListOptions", text);
-  const article = /^[aeiou]/i.test(kind.kind) ? "an" : "a";
-  const objectBody = { payload: kindPayload, required: true };
-  const patchBody = { payload: { ref: `${META}.Patch` }, required: true };
-  const listDescription = `list objects of kind ${kind.kind}`;
-  if (verbs.includes("list")) {
-    const listing = {
-      method: "get",
-      action: "list",
-      verb: "list",
-      description: listDescription,
-      response: list,
-      codes: [200],
-    } as const;
-    if (kind.namespaced)
-      addOperation({
-        ...listing,
-        path: `${root}/${kind.resource}`,
-        noun: `${kind.kind}ForAllNamespaces`,
-        params: listParams,
-      });
-    addOperation({
-      ...listing,
-      path: collection,
-      noun: scopePrefix + kind.kind,
-      params: [...listParams, ...scopeParams],
-    });
-  }
-  addOperation({
-    path: collection,
-    method: "post",
-    action: "post",
-    verb: "create",
-    noun: scopePrefix + kind.kind,
-    description: `create ${article} ${kind.kind}`,
-    params: [...metaParams("CreateOptions", text), ...scopeParams],
-    response: kindPayload,
-    codes: [200, 201, 202],
-    body: objectBody,
-  });
-  addOperation({
-    path: collection,
-    method: "delete",
-    action: "deletecollection",
-    verb: "delete",
-    noun: `Collection${scopePrefix}${kind.kind}`,
-    description: `delete collection of ${kind.kind}`,
-    params: [...listParams, ...scopeParams],
-    response: status,
-    codes: [200],
-  });
-  // Adds GET, PUT and PATCH for a subresource, or for the object itself if `subresource` is empty.
-  const addItemRoutes = (subresource: string, response: Payload, body: OpenApiOperation["body"]): void => {
-    const path = `${collection}/{name}${subresource && `/${subresource}`}`;
-    const noun = scopePrefix + kind.kind + subresource.charAt(0).toUpperCase() + subresource.slice(1);
-    const subject = `${subresource ? `${subresource} of ` : ""}the specified ${kind.kind}`;
-    const commonFields = { path, noun, response };
-    const updateParams = [...metaParams("UpdateOptions", text), ...itemParams];
-    const patchParams = [...metaParams("PatchOptions", text), ...itemParams];
-    addOperation({
+  return [
+    {
       ...commonFields,
       method: "get",
       action: "get",
@@ -127,45 +197,37 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       description: `read ${subject}`,
       params: [resourceVersion, ...itemParams],
       codes: [200],
-    });
-    addOperation({
+    },
+    {
       ...commonFields,
       method: "put",
       action: "put",
       verb: "replace",
       description: `replace ${subject}`,
-      params: updateParams,
+      params: [...metaParams("UpdateOptions", text), ...itemParams],
       codes: [200, 201],
-      body,
-    });
-    addOperation({
+      body: { payload, required: true },
+    },
+    {
       ...commonFields,
       method: "patch",
       action: "patch",
       verb: "patch",
       description: `partially update ${subject}`,
-      params: patchParams,
+      params: [...metaParams("PatchOptions", text), ...itemParams],
       codes: [200],
-      body: patchBody,
-    });
-  };
-  addItemRoutes("", kindPayload, objectBody);
-  addOperation({
-    path: `${collection}/{name}`,
-    method: "delete",
-    action: "delete",
-    verb: "delete",
-    noun: scopePrefix + kind.kind,
-    description: `delete ${article} ${kind.kind}`,
-    params: [...metaParams("DeleteOptions", text), ...itemParams],
-    response: status,
-    codes: [200, 202],
-    body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
+      body: { payload: { ref: `${META}.Patch` }, required: true },
+    },
+  ];
+}
+
+/** Returns the properties `apiVersion` and `kind`. Their descriptions are Pod's, which all built-in kinds share. */
+function typeMetaProperties(text: SchemaText): OpenApiDocument {
+  const property = (field: string): OpenApiDocument => ({
+    ...optionalDescription(text.field("io.k8s.api.core.v1.Pod", field)),
+    type: "string",
   });
-  if (kind.status) addItemRoutes("status", kindPayload, objectBody);
-  const scale: Payload = { ref: "io.k8s.api.autoscaling.v1.Scale" };
-  if (kind.scale) addItemRoutes("scale", scale, { payload: scale, required: true });
-  return result;
+  return { apiVersion: property("apiVersion"), kind: property("kind") };
 }
 
 /** Adds the definitions of a custom kind and its list to `schemas`. */
@@ -185,14 +247,6 @@ export function defineCustom(
   });
   const reference = (name: string, description: string): OpenApiDocument =>
     version === 2 ? { description, ...schemas.ref(name) } : { description, allOf: [schemas.ref(name)] };
-  // Borrow the descriptions of `apiVersion` and `kind` from Pod. They are the same for all built-in kinds.
-  const typeMeta = (): OpenApiDocument =>
-    Object.fromEntries(
-      ["apiVersion", "kind"].map((f) => [
-        f,
-        { ...optionalDescription(text.field("io.k8s.api.core.v1.Pod", f)), type: "string" },
-      ]),
-    );
   const metadata = {
     metadata: reference(`${META}.ObjectMeta`, `Standard object's metadata. More info: ${CONVENTIONS}#metadata`),
   };
@@ -211,22 +265,23 @@ export function defineCustom(
 
   const schema = structural?.props as OpenApiDocument | undefined;
   // If the schema accepts unknown fields, publish no properties, or kubectl would reject all unlisted fields.
-  const acceptsUnknownFields = schema === undefined || (version === 2 && schema[PRESERVE_UNKNOWN_FIELDS] === true);
+  const acceptsUnknownFields = schema === undefined || hidesProperties(schema, version);
   const published = acceptsUnknownFields ? { type: "object" } : toPublishedSchema(schema, version, embeddedProperties);
   if (!acceptsUnknownFields)
     published.properties = sortKeys({
       ...(published.properties as OpenApiDocument | undefined),
-      ...typeMeta(),
+      ...typeMetaProperties(text),
       ...metadata,
     });
   const kindRef = schemas.put(name, sortKeywords({ ...published, ...extensions(kind.kind) }));
+
   const items = { description: `List of ${kind.resource}. More info: ${CONVENTIONS}`, type: "array", items: kindRef };
   schemas.put(listName(kind), {
     description: `${listKind(kind)} is a list of ${kind.kind}`,
     type: "object",
     required: ["items"],
     properties: sortKeys({
-      ...typeMeta(),
+      ...typeMetaProperties(text),
       items,
       metadata: reference(`${META}.ListMeta`, `Standard list metadata. More info: ${CONVENTIONS}#types-kinds`),
     }),
@@ -255,6 +310,18 @@ const sortKeywords = (schema: OpenApiDocument): OpenApiDocument =>
   sortKeys(schema, (key) => KEYWORD_ORDER.get(key) ?? key);
 const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"]);
 
+function isPublishedKeyword(key: string, version: 2 | 3): boolean {
+  if (version === 2 && ONLY_V3.has(key)) return false;
+  return KEYWORDS.has(key) || key.startsWith("x-kubernetes-");
+}
+
+/** Whether a schema is published without properties, which in v2 is the case if it preserves unknown fields. */
+const hidesProperties = (schema: OpenApiDocument, version: 2 | 3): boolean =>
+  version === 2 && schema[PRESERVE_UNKNOWN_FIELDS] === true;
+
+const isSubschema = (key: string, value: unknown): value is OpenApiDocument =>
+  (key === "items" || key === "additionalProperties") && typeof value === "object" && value !== null;
+
 /**
  * Converts a structural schema for publishing. For v2, it drops what OpenAPI 2 or kubectl does not support. Source:
  * apiextensions pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
@@ -273,16 +340,16 @@ function toPublishedSchema(
       ]),
     );
   for (const [key, value] of Object.entries(schema)) {
-    if (!(KEYWORDS.has(key) || key.startsWith("x-kubernetes-")) || (version === 2 && ONLY_V3.has(key))) continue;
+    if (!isPublishedKeyword(key, version)) continue;
     if (key === "properties") result[key] = publishAll(value);
-    else if ((key === "items" || key === "additionalProperties") && typeof value === "object" && value !== null)
-      result[key] = toPublishedSchema(value as OpenApiDocument, version, embeddedProperties);
+    else if (isSubschema(key, value)) result[key] = toPublishedSchema(value, version, embeddedProperties);
     else result[key] = value;
   }
+
   if (version === 3 && schema["x-kubernetes-int-or-string"] === true && !schema.anyOf && !schema.allOf)
     result.anyOf = [{ type: "integer" }, { type: "string" }];
   if (version === 2) restrictForV2(schema, result);
-  if (schema[EMBEDDED_RESOURCE] === true && !(version === 2 && schema[PRESERVE_UNKNOWN_FIELDS] === true)) {
+  if (schema[EMBEDDED_RESOURCE] === true && !hidesProperties(schema, version)) {
     result.properties = sortKeys({ ...(result.properties as OpenApiDocument | undefined), ...embeddedProperties() });
     result.required = [...new Set([...((result.required as string[] | undefined) ?? []), "kind", "apiVersion"])];
   }
@@ -291,24 +358,22 @@ function toPublishedSchema(
 
 /** Removes the parts of `result` that v2 cannot express for nullable values and values that preserve unknown fields. */
 function restrictForV2(schema: OpenApiDocument, result: OpenApiDocument): void {
-  if (schema.nullable === true || schema[PRESERVE_UNKNOWN_FIELDS] === true) {
+  const isNullable = schema.nullable === true;
+  const preservesUnknownFields = schema[PRESERVE_UNKNOWN_FIELDS] === true;
+  if (isNullable || preservesUnknownFields) {
     delete result.items;
     delete result.properties;
   }
+
   // Omit the type: kubectl cannot read an array without `items`, or an object that preserves unknown fields.
-  if (
-    schema.nullable === true ||
-    (result.items === undefined && schema.type === "array") ||
-    (schema[PRESERVE_UNKNOWN_FIELDS] === true && schema.type === "object")
-  )
-    delete result.type;
+  const isArrayWithoutItems = schema.type === "array" && result.items === undefined;
+  const isOpenObject = schema.type === "object" && preservesUnknownFields;
+  if (isNullable || isArrayWithoutItems || isOpenObject) delete result.type;
+
   // v2 cannot express null, so nullable properties are not listed as required.
-  const nullableProperties = Object.entries(
-    (schema.properties as Record<string, OpenApiDocument> | undefined) ?? {},
-  ).filter(([, document]) => document.nullable === true);
-  const required = ((schema.required as string[] | undefined) ?? []).filter(
-    (name) => !nullableProperties.some(([n]) => n === name),
-  );
+  const properties = schema.properties as Record<string, OpenApiDocument> | undefined;
+  const allRequired = (schema.required as string[] | undefined) ?? [];
+  const required = allRequired.filter((name) => properties?.[name]?.nullable !== true);
   if (required.length) result.required = required;
   else delete result.required;
 }

@@ -45,9 +45,23 @@ export const CODES: Readonly<Record<number, string>> = { 200: "OK", 201: "Create
 /** The order of methods in a path item. */
 export const METHODS: readonly OpenApiMethod[] = ["get", "put", "post", "delete", "options", "head", "patch"];
 
-const compareStrings = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
+function compareStrings(a: string, b: string): number {
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
+}
+
 const byNameAndLocation = (a: Param, b: Param): number => compareStrings(a.name, b.name) || compareStrings(a.in, b.in);
 const keyOf = (param: Param): string => `${param.in} ${param.name}`;
+
+/** Returns the parameters that all of the routes have. */
+function findCommonParams(routes: readonly OpenApiOperation[]): Param[] {
+  const usages = new Map<string, { param: Param; count: number }>();
+  for (const param of routes.flatMap(({ params }) => params)) {
+    const earlierCount = usages.get(keyOf(param))?.count ?? 0;
+    usages.set(keyOf(param), { param, count: earlierCount + 1 });
+  }
+  return [...usages.values()].filter(({ count }) => count === routes.length).map(({ param }) => param);
+}
 
 /**
  * Groups routes into sorted path items. Parameters that all of a path's routes share are moved to the path item, and
@@ -60,47 +74,42 @@ export function buildPaths(
 ): OpenApiDocument {
   const paths = new Map<string, OpenApiOperation[]>();
   for (const route of routes) paths.set(route.path, [...(paths.get(route.path) ?? []), route]);
-  const items = [...paths]
-    .sort(([a], [b]) => compareStrings(a, b))
-    .map(([path, pathRoutes]): [string, OpenApiDocument] => {
-      const usages = new Map<string, { param: Param; count: number }>();
-      for (const param of pathRoutes.flatMap((operation) => operation.params))
-        usages.set(keyOf(param), { param, count: (usages.get(keyOf(param))?.count ?? 0) + 1 });
-      const common = [...usages.values()]
-        .filter((usage) => usage.count === pathRoutes.length)
-        .map((usage) => usage.param);
-      const commonKeys = new Set(common.map(keyOf));
-      const item: OpenApiDocument = {};
-      for (const method of METHODS) {
-        const route = pathRoutes.find((operation) => operation.method === method);
-        if (route)
-          item[method] = renderOperation(
-            route,
-            route.params.filter((param) => !commonKeys.has(keyOf(param))).sort(byNameAndLocation),
-          );
-      }
-      if (common.length) item.parameters = common.sort(byNameAndLocation).map(renderParameter);
-      return [path, item];
-    });
-  return Object.fromEntries(items);
+
+  const items: OpenApiDocument = {};
+  for (const [path, pathRoutes] of [...paths].sort(([a], [b]) => compareStrings(a, b))) {
+    const common = findCommonParams(pathRoutes);
+    const commonKeys = new Set(common.map(keyOf));
+    const item: OpenApiDocument = {};
+    for (const method of METHODS) {
+      const route = pathRoutes.find((operation) => operation.method === method);
+      if (!route) continue;
+      const ownParams = route.params.filter((param) => !commonKeys.has(keyOf(param)));
+      item[method] = renderOperation(route, ownParams.sort(byNameAndLocation));
+    }
+    if (common.length) item.parameters = common.sort(byNameAndLocation).map(renderParameter);
+    items[path] = item;
+  }
+  return items;
 }
 
 /**
  * Converts a string to a camel-case identifier of letters, digits and underscores. Source: apiserver
  * pkg/endpoints/openapi ToValidOperationID.
  */
-function identifier(text: string, capitalizeFirst: boolean): string {
+function identifier(text: string, { capitalizeFirst }: { capitalizeFirst: boolean }): string {
   let result = "";
   let capitalizeNext = capitalizeFirst;
   for (const [i, char] of [...text].entries()) {
-    if (!/[\p{L}_]/u.test(char) && !(i > 0 && /[0-9]/.test(char))) capitalizeNext = true;
-    else {
-      result += capitalizeNext ? char.toUpperCase() : char;
-      capitalizeNext = false;
-    }
+    const isAllowed = /[\p{L}_]/u.test(char) || (i > 0 && /[0-9]/.test(char));
+    if (isAllowed) result += capitalizeNext ? char.toUpperCase() : char;
+    // A dropped character starts a new word.
+    capitalizeNext = !isAllowed;
   }
   return result;
 }
+
+const camelCase = (text: string): string => identifier(text, { capitalizeFirst: false });
+const pascalCase = (text: string): string => identifier(text, { capitalizeFirst: true });
 
 /**
  * Returns an operation's ID, such as `listAppsV1NamespacedDeployment`, and its tag, such as `apps_v1`. Source:
@@ -110,13 +119,14 @@ export function operationId(route: OpenApiOperation): { readonly id: string; rea
   let parts = route.path.split("/").filter((segment) => segment !== "");
   if (parts[0] === "api") parts = ["apis", "core", ...parts.slice(1)];
   const [head = "", group, version] = parts;
-  const noun = identifier(route.noun, true);
-  if (head !== "apis" || group === undefined) return { id: route.verb + noun, tag: identifier(head, false) };
+  const noun = pascalCase(route.noun);
+  if (head !== "apis" || group === undefined) return { id: route.verb + noun, tag: camelCase(head) };
+
   const shortGroup = group.replace(/\.k8s\.io$/, "");
-  const tag = identifier(shortGroup, false);
-  if (version === undefined) return { id: route.verb + identifier(shortGroup, true) + noun, tag };
+  const tag = camelCase(shortGroup);
+  if (version === undefined) return { id: route.verb + pascalCase(shortGroup) + noun, tag };
   return {
-    id: route.verb + identifier(shortGroup, true) + identifier(version, true) + noun,
-    tag: `${tag}_${identifier(version, false)}`,
+    id: route.verb + pascalCase(shortGroup) + pascalCase(version) + noun,
+    tag: `${tag}_${camelCase(version)}`,
   };
 }

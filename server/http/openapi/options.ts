@@ -31,10 +31,17 @@ export function metaParams(
   except: readonly string[] = [],
 ): Param[] {
   const params: Param[] = [];
-  for (const type of ["string", "integer", "boolean"] as const)
-    for (const name of META_OPTIONS[options][type])
+  for (const type of ["string", "integer", "boolean"] as const) {
+    for (const name of META_OPTIONS[options][type]) {
       if (!except.includes(name)) params.push({ name, in: "query", type, description: text(options, name) });
+    }
+  }
   return params;
+}
+
+function paramTypeOf(goType: string): Param["type"] {
+  if (goType === "string") return "string";
+  return goType === "bool" ? "boolean" : "integer";
 }
 
 /**
@@ -43,18 +50,13 @@ export function metaParams(
  * as in upstream's installer.AddObjectParams.
  */
 export function objectParams(schema: string, text: ParamText): Param[] {
+  const optionsName = schema.slice(schema.lastIndexOf(".") + 1);
   const params: Param[] = [];
   for (const [name, field] of fieldsOf(schema)) {
     if (field.inlineOf) continue;
     const type = field.type.k === "list" ? field.type.of : field.type;
     if (type.k !== "scalar") continue;
-    const jsonType = type.name === "string" ? "string" : type.name === "bool" ? "boolean" : "integer";
-    params.push({
-      name,
-      in: "query",
-      type: jsonType,
-      description: text(schema.slice(schema.lastIndexOf(".") + 1), name),
-    });
+    params.push({ name, in: "query", type: paramTypeOf(type.name), description: text(optionsName, name) });
   }
   return params;
 }

@@ -17,6 +17,7 @@ const MAX_OPERATIONS = 10_000;
 const MAX_COPIED_BYTES = 3 * 1024 * 1024;
 
 type PatchContainer = Record<string, unknown> | unknown[];
+type RawJsonPatchOperation = Readonly<Record<string, unknown>>;
 
 /**
  * A failed patch operation, with evanphx/json-patch's message. Clients get a generic 422 instead, unless the patch came
@@ -45,7 +46,7 @@ export function checkNumbers(patch: unknown, prefix: string, targetType: string)
     throw badRequest(`${prefix}json: cannot unmarshal number ${number} into Go ${targetType} of type float64`);
 }
 
-/** Parses the patch if it is raw bytes, and otherwise returns it unchanged. */
+/** Parses the patch if it is raw bytes, and otherwise returns it unchanged. `prefix` starts the error message. */
 export function patchValue(patch: unknown, prefix: string): unknown {
   if (!(patch instanceof Uint8Array)) return patch;
   try {
@@ -55,7 +56,20 @@ export function patchValue(patch: unknown, prefix: string): unknown {
   }
 }
 
-const OP_FIELDS = ["op", "path", "from"] as const;
+const STRING_FIELDS = ["op", "path", "from"];
+const KNOWN_FIELDS = new Set([...STRING_FIELDS, "value"]);
+
+function checkFieldTypes(op: RawJsonPatchOperation, prefix: string): void {
+  checkNumbers(op.value, prefix, "struct field jsonPatchOp.value");
+  for (const name of STRING_FIELDS) {
+    const value = op[name];
+    if (value !== undefined && value !== null && typeof value !== "string") {
+      throw badRequest(
+        `${prefix}json: cannot unmarshal ${jsonKind(value)} into Go struct field jsonPatchOp.${name} of type string`,
+      );
+    }
+  }
+}
 
 /**
  * Throws a 400 if the patch is not a list of operations with the right field types. The messages are Go's, and name Go
@@ -72,16 +86,7 @@ function checkShape(patch: unknown, skipsValidation: boolean): void {
     if (op === null) continue;
     if (!isObject(op))
       throw badRequest(`${prefix}json: cannot unmarshal ${jsonKind(op)} into Go value of type ${itemType}`);
-    if (skipsValidation) continue;
-    checkNumbers(op.value, prefix, "struct field jsonPatchOp.value");
-    for (const name of OP_FIELDS) {
-      const value = op[name];
-      if (value !== undefined && value !== null && typeof value !== "string") {
-        throw badRequest(
-          `${prefix}json: cannot unmarshal ${jsonKind(value)} into Go struct field jsonPatchOp.${name} of type string`,
-        );
-      }
-    }
+    if (!skipsValidation) checkFieldTypes(op, prefix);
   }
 }
 
@@ -91,9 +96,9 @@ export function jsonPatchStrictErrors(patch: unknown): string[] {
   if (!Array.isArray(patch)) return result;
   patch.forEach((op, i) => {
     if (!isObject(op)) return;
-    for (const key of Object.keys(op))
-      if (key !== "op" && key !== "path" && key !== "from" && key !== "value")
-        result.push(`json patch unknown field "[${i}].${key}"`);
+    for (const key of Object.keys(op)) {
+      if (!KNOWN_FIELDS.has(key)) result.push(`json patch unknown field "[${i}].${key}"`);
+    }
   });
   return result;
 }
@@ -126,7 +131,7 @@ export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding
 }
 
 /** Applies operations that are already validated. Throws JsonPatchError. */
-export function applyOperations<T>(doc: T, operations: readonly (Readonly<Record<string, unknown>> | null)[]): T {
+export function applyOperations<T>(doc: T, operations: readonly (RawJsonPatchOperation | null)[]): T {
   const patcher = new JsonPatcher(doc as PatchContainer);
   for (const op of operations) patcher.run(op ?? {});
   if (nestsTooDeep(patcher.root)) throw new JsonPatchError("exceeded max depth");
@@ -143,61 +148,72 @@ class JsonPatcher {
   private copiedBytes = 0;
   constructor(public root: PatchContainer) {}
 
-  run(op: Readonly<Record<string, unknown>>): void {
+  run(op: RawJsonPatchOperation): void {
     switch (op.op) {
-      case "add": {
-        const path = requirePointer(op.path, `add operation failed to decode path: ${MISSING}`);
-        const [container, key] =
-          this.findParent(path, { forWrite: true }) ??
-          fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
-        withErrorContext(`error in add for path: '${path}'`, () => add(container, key, value(op)));
+      case "add":
+        this.add(op);
         break;
-      }
-      case "remove": {
-        const path = requirePointer(op.path, `remove operation failed to decode path: ${MISSING}`);
-        const [container, key] =
-          this.findParent(path, { forWrite: true }) ??
-          fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
-        withErrorContext(`error in remove for path: '${path}'`, () => remove(container, key));
+      case "remove":
+        this.remove(op);
         break;
-      }
       case "replace":
-        this.replace(requirePointer(op.path, `replace operation failed to decode path: ${NO_PATH}`), op);
+        this.replace(op);
         break;
-      case "move": {
-        const source = requirePointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
-        const [from, key] =
-          this.findParent(source, { forWrite: true }) ??
-          fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
-        const moved = withErrorContext(`error in move for path: '${key}'`, () => {
-          const found = get(from, key);
-          remove(from, key);
-          return found;
-        });
-        const path = requirePointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
-        const [to, targetKey] =
-          this.findParent(path, { forWrite: true }) ??
-          fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
-        withErrorContext(`error in move for path: '${path}'`, () => add(to, targetKey, moved ?? null));
+      case "move":
+        this.move(op);
         break;
-      }
       case "copy":
         this.copy(op);
         break;
       case "test":
-        this.test(requirePointer(op.path, `test operation failed to decode path: ${NO_PATH}`), op);
+        this.test(op);
         break;
       default:
         throw new JsonPatchError(`Unexpected kind: ${typeof op.op === "string" ? op.op : "unknown"}`);
     }
   }
 
-  private copy(op: Readonly<Record<string, unknown>>): void {
+  private add(op: RawJsonPatchOperation): void {
+    const path = requirePointer(op.path, `add operation failed to decode path: ${MISSING}`);
+    const [container, key] =
+      this.findParent(path, { forWrite: true }) ??
+      fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
+    withErrorContext(`error in add for path: '${path}'`, () => addMember(container, key, operationValue(op)));
+  }
+
+  private remove(op: RawJsonPatchOperation): void {
+    const path = requirePointer(op.path, `remove operation failed to decode path: ${MISSING}`);
+    const [container, key] =
+      this.findParent(path, { forWrite: true }) ??
+      fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
+    withErrorContext(`error in remove for path: '${path}'`, () => removeMember(container, key));
+  }
+
+  private move(op: RawJsonPatchOperation): void {
+    const source = requirePointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
+    const [from, key] =
+      this.findParent(source, { forWrite: true }) ??
+      fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
+    const moved = withErrorContext(`error in move for path: '${key}'`, () => {
+      const found = getMember(from, key);
+      removeMember(from, key);
+      return found;
+    });
+
+    const path = requirePointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
+    const [to, targetKey] =
+      this.findParent(path, { forWrite: true }) ??
+      fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
+    withErrorContext(`error in move for path: '${path}'`, () => addMember(to, targetKey, moved ?? null));
+  }
+
+  private copy(op: RawJsonPatchOperation): void {
     const source = requirePointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
     const [from, key] =
       this.findParent(source, { forWrite: false }) ??
       fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
-    const copied = withErrorContext(`error in copy for from: '${source}'`, () => get(from, key));
+    const copied = withErrorContext(`error in copy for from: '${source}'`, () => getMember(from, key));
+
     const path = requirePointer(op.path, `copy operation failed to decode path: ${MISSING}`);
     const [to, targetKey] =
       this.findParent(path, { forWrite: true }) ??
@@ -207,10 +223,12 @@ class JsonPatcher {
       throw new JsonPatchError(
         `Unable to complete the copy, the accumulated size increase of copy is ${this.copiedBytes}, exceeding the limit ${MAX_COPIED_BYTES}`,
       );
-    withErrorContext("error while adding value during copy", () => add(to, targetKey, cloneJson(copied) ?? null));
+    withErrorContext("error while adding value during copy", () => addMember(to, targetKey, cloneJson(copied) ?? null));
   }
 
-  private replace(path: string, op: Readonly<Record<string, unknown>>): void {
+  private replace(op: RawJsonPatchOperation): void {
+    const path = requirePointer(op.path, `replace operation failed to decode path: ${NO_PATH}`);
+    // The empty path refers to the whole document.
     if (path === "") {
       const next = op.value;
       if (typeof next !== "object" || next === null)
@@ -218,27 +236,29 @@ class JsonPatcher {
       this.root = next as PatchContainer;
       return;
     }
+
     const [container, key] =
       this.findParent(path, { forWrite: true }) ??
       fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
+    // Check that a list index is valid. A missing map key is allowed.
     try {
-      get(container, key);
+      getMember(container, key);
     } catch (error) {
       throw error instanceof JsonPatchError
         ? new JsonPatchError(`replace operation does not apply: doc is missing key: ${path}: ${MISSING}`)
         : error;
     }
-    if (Array.isArray(container)) container[resolveIndex(container, key)] = value(op);
-    else setOwnProperty(container, key, value(op));
+    setMember(container, key, operationValue(op));
   }
 
-  private test(path: string, op: Readonly<Record<string, unknown>>): void {
+  private test(op: RawJsonPatchOperation): void {
+    const path = requirePointer(op.path, `test operation failed to decode path: ${NO_PATH}`);
     let actual: unknown = this.root;
     if (path !== "") {
       const [container, key] =
         this.findParent(path, { forWrite: false }) ??
         fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
-      actual = withErrorContext(`error in test for path: '${path}'`, () => get(container, key));
+      actual = withErrorContext(`error in test for path: '${path}'`, () => getMember(container, key));
     }
     if (!sameJson(actual ?? null, op.value ?? null))
       throw new JsonPatchTestError(`testing value ${path} failed: test failed`);
@@ -255,17 +275,14 @@ class JsonPatcher {
     let parent = this.root;
     for (let i = 1; i < tokens.length - 1; i++) {
       const key = decodeToken(tokens[i]);
-      const next = tryGet(parent, key);
+      const next = tryGetMember(parent, key);
       if (typeof next !== "object" || next === null) return undefined;
       if (!forWrite) {
         parent = next as PatchContainer;
         continue;
       }
       const copy = this.copyOnWrite(next as PatchContainer);
-      if (copy !== next) {
-        if (Array.isArray(parent)) parent[resolveIndex(parent, key)] = copy;
-        else setOwnProperty(parent, key, copy);
-      }
+      if (copy !== next) setMember(parent, key, copy);
       parent = copy;
     }
     return [parent, decodeToken(tokens[tokens.length - 1])];
@@ -301,9 +318,9 @@ function withErrorContext<T>(errorContext: string, run: () => T): T {
 const requirePointer = (value: unknown, errorMessage: string): string =>
   typeof value === "string" ? value : fail(errorMessage);
 
-const value = (op: Readonly<Record<string, unknown>>): unknown => op.value ?? null;
+const operationValue = (op: RawJsonPatchOperation): unknown => op.value ?? null;
 
-/** Source: strconv.Atoi. */
+/** Parses an integer, with Go's errors. Source: strconv.Atoi. */
 function atoi(key: string): number {
   if (!/^[+-]?\d+$/.test(key)) throw new JsonPatchError(`strconv.Atoi: parsing ${quote(key)}: invalid syntax`);
   const number = Number(key);
@@ -317,22 +334,28 @@ function resolveIndex(list: readonly unknown[], key: string): number {
   return i < 0 || i >= list.length ? fail(`Unable to access invalid index: ${input}: ${NO_INDEX}`) : i;
 }
 
-function get(container: PatchContainer, key: string): unknown {
+function getMember(container: PatchContainer, key: string): unknown {
   if (Array.isArray(container)) return container[resolveIndex(container, key)];
   return Object.hasOwn(container, key) ? container[key] : undefined;
 }
 
-/** Like `get`, but returns undefined for an invalid index. */
-function tryGet(container: PatchContainer, key: string): unknown {
+/** Like `getMember`, but returns undefined for an invalid index. */
+function tryGetMember(container: PatchContainer, key: string): unknown {
   try {
-    return get(container, key);
+    return getMember(container, key);
   } catch (error) {
     if (error instanceof JsonPatchError) return undefined;
     throw error;
   }
 }
 
-function add(container: PatchContainer, key: string, value: unknown): void {
+/** Sets a map's key, or overwrites an existing list item. */
+function setMember(container: PatchContainer, key: string, value: unknown): void {
+  if (Array.isArray(container)) container[resolveIndex(container, key)] = value;
+  else setOwnProperty(container, key, value);
+}
+
+function addMember(container: PatchContainer, key: string, value: unknown): void {
   if (!Array.isArray(container)) {
     setOwnProperty(container, key, value);
     return;
@@ -348,13 +371,13 @@ function add(container: PatchContainer, key: string, value: unknown): void {
   container.splice(i, 0, value);
 }
 
-function remove(container: PatchContainer, key: string): void {
+function removeMember(container: PatchContainer, key: string): void {
   if (Array.isArray(container)) {
     container.splice(resolveIndex(container, key), 1);
     return;
   }
-  // a member with the value undefined does not exist
-  if (get(container, key) === undefined)
+  // A member with the value undefined counts as missing.
+  if (getMember(container, key) === undefined)
     throw new JsonPatchError(`Unable to remove nonexistent key: ${key}: ${MISSING}`);
   delete container[key];
 }

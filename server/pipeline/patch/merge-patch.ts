@@ -40,14 +40,15 @@ function merge(doc: PatchDocument, patch: PatchDocument): PatchDocument {
   for (const [key, value] of Object.entries(patch)) {
     if (value === undefined) continue;
     if (value === null) {
-      // deleting a missing key takes longer than checking for it
+      // Deleting a missing key takes longer than checking for it.
       if (Object.hasOwn(result, key)) delete result[key];
       continue;
     }
     const current = Object.hasOwn(result, key) ? result[key] : undefined;
     // As upstream, null fields are dropped from a new value, unless that value is a list which replaces a map.
-    if (isObject(current)) setOwnProperty(result, key, isObject(value) ? merge(current, value) : value);
-    else setOwnProperty(result, key, withoutNulls(value));
+    if (!isObject(current)) setOwnProperty(result, key, withoutNulls(value));
+    else if (isObject(value)) setOwnProperty(result, key, merge(current, value));
+    else setOwnProperty(result, key, value);
   }
   return result;
 }

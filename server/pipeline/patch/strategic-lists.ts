@@ -17,23 +17,41 @@ const missingMergeKeyError = (item: PatchDocument, key: string) =>
 const notAMapError = (actual: unknown) =>
   bareError(`expected a map[string]interface {}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
 
+function assertHasMergeKey(item: PatchItem, mergeKey: string): asserts item is PatchDocument {
+  if (!isObject(item)) throw notAMapError(item);
+  if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
+}
+
+const itemTypeOf = (item: PatchItem): string => goTypeOf(item) ?? "<nil>";
+
 /** Returns the common type of the lists' items. Throws for mixed types, nested lists (422) or no items. */
 export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): ItemKind {
-  let commonType: string | undefined;
-  for (const list of lists) {
-    for (const item of list) {
-      const type = goTypeOf(item) ?? "<nil>";
-      if (commonType === undefined) {
-        if (type === "[]interface {}")
-          throw customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
-        commonType = type;
-      } else if (commonType !== type) {
-        throw bareError(`list element types are not identical: ${goPlain(lists)}`);
-      }
-    }
-  }
-  if (commonType === undefined) throw bareError("no elements in any of the given slices");
+  const firstNonEmpty = lists.find((list) => list.length > 0);
+  if (!firstNonEmpty) throw bareError("no elements in any of the given slices");
+
+  const commonType = itemTypeOf(firstNonEmpty[0]);
+  if (commonType === "[]interface {}")
+    throw customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
+  const hasMixedTypes = lists.some((list) => list.some((item) => itemTypeOf(item) !== commonType));
+  if (hasMixedTypes) throw bareError(`list element types are not identical: ${goPlain(lists)}`);
   return commonType === "map[string]interface {}" ? "map" : commonType;
+}
+
+/** Returns the positions of each value that occurs more than once. */
+function findRepeatedValues(items: readonly PatchItem[]): Map<PatchItem, Set<number>> {
+  const firstIndexes = new Map<PatchItem, number>();
+  const positions = new Map<PatchItem, Set<number>>();
+  items.forEach((item, i) => {
+    const firstIndex = firstIndexes.get(item);
+    if (firstIndex === undefined) {
+      firstIndexes.set(item, i);
+      return;
+    }
+    const itemPositions = positions.get(item) ?? new Set([firstIndex]);
+    itemPositions.add(i);
+    positions.set(item, itemPositions);
+  });
+  return positions;
 }
 
 /**
@@ -43,28 +61,22 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
  */
 export function mergeScalars(original: readonly PatchItem[], patch: readonly PatchItem[]): PatchItem[] {
   const items = [...original, ...patch];
-  const firstIndexes = new Map<PatchItem, number>();
-  /** The positions of the values that occur more than once. */
-  const positions = new Map<PatchItem, Set<number>>();
-  items.forEach((item, i) => {
-    const firstIndex = firstIndexes.get(item);
-    if (firstIndex === undefined) firstIndexes.set(item, i);
-    else positions.set(item, (positions.get(item) ?? new Set([firstIndex])).add(i));
-  });
+  const positions = findRepeatedValues(items);
   let last = items.length - 1;
   for (let i = 0; i < last; i++) {
     const itemPositions = positions.get(items[i]);
     if (!itemPositions) continue;
     const duplicates = [...itemPositions].filter((position) => position > i).sort((a, b) => a - b);
     for (const position of duplicates) {
-      // the item that fills the gap may be another duplicate
+      // The item that fills the gap may be another duplicate.
       while (position <= last && items[position] === items[i]) {
         // Move the last item into the duplicate's slot, and update the recorded positions of both values.
         const lastItemPositions = positions.get(items[last]);
         lastItemPositions?.delete(last);
         itemPositions.delete(position);
         if (position < last) lastItemPositions?.add(position);
-        items[position] = items[last--];
+        items[position] = items[last];
+        last--;
       }
     }
   }
@@ -79,25 +91,29 @@ export function deleteScalars(original: readonly PatchItem[], removed: readonly 
 
 const keyOf = (item: PatchItem, mergeKey: string): unknown => (isObject(item) ? item[mergeKey] : undefined);
 
-/** Splits a merged list into the items that appear in `patchItems` and the rest. */
+/** Splits a merged list into the items that appear in `patchItems` and the rest. `mergeKey` is empty for scalars. */
 export function partition(
   merged: readonly PatchItem[],
   patchItems: readonly PatchItem[],
   mergeKey: string,
-): [PatchItem[], PatchItem[]] {
+): [inPatch: PatchItem[], rest: PatchItem[]] {
   const inPatch: PatchItem[] = [];
   const rest: PatchItem[] = [];
   if (mergeKey === "") {
     const values = new Set(patchItems);
-    for (const item of merged) (values.has(item) ? inPatch : rest).push(item);
+    for (const item of merged) {
+      if (values.has(item)) inPatch.push(item);
+      else rest.push(item);
+    }
     return [inPatch, rest];
   }
+
   let keys: Set<unknown> | undefined;
   for (const item of merged) {
-    if (!isObject(item)) throw notAMapError(item);
-    if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
+    assertHasMergeKey(item, mergeKey);
     keys ??= new Set(patchItems.map((other, i) => (isObject(other) ? other[mergeKey] : throwNotAMap(i))));
-    (keys.has(item[mergeKey]) ? inPatch : rest).push(item);
+    if (keys.has(item[mergeKey])) inPatch.push(item);
+    else rest.push(item);
   }
   return [inPatch, rest];
 }
@@ -125,13 +141,10 @@ function sortBy(
   kind: ItemKind,
 ): PatchItem[] {
   if (kind === "map") {
-    for (const list of [items, order]) {
-      for (const item of list) {
-        if (!isObject(item)) throw notAMapError(item);
-        if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
-      }
-    }
+    for (const item of items) assertHasMergeKey(item, mergeKey);
+    for (const item of order) assertHasMergeKey(item, mergeKey);
   }
+
   const isDeleted = (item: PatchItem): boolean => kind === "map" && (item as PatchDocument).$patch === "delete";
   const deleted = items.filter(isDeleted);
   const positionOf = createIndexLookup(order, mergeKey, kind);
@@ -174,23 +187,21 @@ export function normalizeOrder(
   const patchItems = sortBy(patch, patchOrder, mergeKey, kind);
   const serverItems = sortBy(serverOnly, serverOrder, mergeKey, kind);
   const serverPosition = createIndexLookup(serverOrder, mergeKey, kind);
+  const precedesOnServer = (a: PatchItem, b: PatchItem): boolean => {
+    const position = serverPosition(a);
+    return position >= 0 && position < serverPosition(b);
+  };
+
   const result: PatchItem[] = [];
-  let i = 0;
-  let j = 0;
-  while (i < serverItems.length || j < patchItems.length) {
-    if (i >= serverItems.length) result.push(patchItems[j++]);
-    else if (j >= patchItems.length) result.push(serverItems[i++]);
-    else {
-      const serverItemPosition = serverPosition(serverItems[i]);
-      const patchItemPosition = serverPosition(patchItems[j]);
-      result.push(
-        serverItemPosition >= 0 && patchItemPosition >= 0 && serverItemPosition < patchItemPosition
-          ? serverItems[i++]
-          : patchItems[j++],
-      );
+  let serverIndex = 0;
+  for (const patchItem of patchItems) {
+    while (serverIndex < serverItems.length && precedesOnServer(serverItems[serverIndex], patchItem)) {
+      result.push(serverItems[serverIndex]);
+      serverIndex++;
     }
+    result.push(patchItem);
   }
-  return result;
+  return result.concat(serverItems.slice(serverIndex));
 }
 
 function equalByKey(left: PatchItem, right: PatchItem, mergeKey: string): boolean {
@@ -202,14 +213,19 @@ function equalByKey(left: PatchItem, right: PatchItem, mergeKey: string): boolea
   return left[mergeKey] === right[mergeKey];
 }
 
+/** Drops the items marked `$patch: delete` from a list of maps. Throws if an item is not a map. */
+function withoutDeletions(patch: readonly PatchItem[]): PatchItem[] {
+  return patch.filter((item) => {
+    if (!isObject(item)) throw notAMapError(item);
+    return item.$patch !== "delete";
+  });
+}
+
 /** Throws unless the patch's items, except deletions, appear in `$setElementOrder` in the same order. */
 export function validateOrder(patch: readonly PatchItem[], order: readonly PatchItem[], mergeKey: string): void {
   if (order.length === 0 || patch.length === 0) return;
-  let kept: readonly PatchItem[] = patch;
-  if (mergeKey !== "") {
-    for (const item of patch) if (!isObject(item)) throw notAMapError(item);
-    kept = patch.filter((item) => (item as PatchDocument).$patch !== "delete");
-  }
+  const kept = mergeKey === "" ? patch : withoutDeletions(patch);
+
   let patchIndex = 0;
   let orderIndex = 0;
   while (patchIndex < kept.length && orderIndex < order.length) {
@@ -221,7 +237,7 @@ export function validateOrder(patch: readonly PatchItem[], order: readonly Patch
     if (equalByKey(item, order[orderIndex], mergeKey)) patchIndex++;
     orderIndex++;
   }
-  if (patchIndex < kept.length && orderIndex >= order.length) {
+  if (patchIndex < kept.length) {
     throw bareError(
       `The order in patch list:\n${goPlain(patch)}\n doesn't match $setElementOrder list:\n${goPlain(order)}\n`,
     );

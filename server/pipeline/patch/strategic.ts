@@ -52,46 +52,52 @@ const missingMergeKeyError = (item: PatchDocument, key: string) =>
 const unknownDirectiveError = (directive: unknown, item: PatchDocument) =>
   bareError(`unknown patch type: ${goPlain(directive)} in map: ${goPlain(item)}`);
 
+/** Returns the result of a patch map that has a `$patch` directive. The original map plays no part in it. */
+function applyMapDirective(patch: PatchDocument): PatchDocument {
+  const { [DIRECTIVE]: directive, ...rest } = patch;
+  if (directive === "replace") return rest;
+  if (directive === "delete") return {};
+  throw unknownDirectiveError(directive, patch);
+}
+
 /** Merges a patch map into a map of the given type. */
 function mergeMap(original: PatchDocument, inputPatch: PatchDocument, schema: PatchSchema): PatchDocument {
-  if (Object.hasOwn(inputPatch, DIRECTIVE)) {
-    const { [DIRECTIVE]: directive, ...rest } = inputPatch;
-    if (directive === "replace") return rest;
-    if (directive === "delete") return {};
-    throw unknownDirectiveError(directive, inputPatch);
-  }
+  if (Object.hasOwn(inputPatch, DIRECTIVE)) return applyMapDirective(inputPatch);
+
+  // The steps below remove the directives that they have applied from this copy.
   const patch = { ...inputPatch };
   const result = retainKeys(original, patch);
   applyElementOrder(result, patch, schema);
-
-  for (const [patchKey, value] of Object.entries(patch)) {
-    const isScalarDeletion = patchKey.startsWith(DELETE_PRIMITIVES);
-    const key = isScalarDeletion ? listName(patchKey, DELETE_PRIMITIVES, "primitive list") : patchKey;
-    if (value === null || value === undefined) {
-      delete result[key];
-      continue;
-    }
-    const current = Object.hasOwn(result, key) ? result[key] : undefined;
-    // The field is new or has changed type, so there is nothing to merge with.
-    if (current === undefined || goTypeOf(current) !== goTypeOf(value)) {
-      if (!isScalarDeletion) setOrDelete(result, key, removeDirectives(withoutNulls(value)));
-      continue;
-    }
-    if (isObject(value)) {
-      const meta = lookupField(schema, key);
-      setOwnProperty(
-        result,
-        key,
-        meta.strategy === "replace" ? value : mergeMap(current as PatchDocument, value, meta.type),
-      );
-    } else if (Array.isArray(value)) {
-      const meta = lookupList(schema, key);
-      result[key] = mergeList(current as PatchItem[], value, meta, isScalarDeletion);
-    } else {
-      setOwnProperty(result, key, value);
-    }
-  }
+  for (const [key, value] of Object.entries(patch)) mergeField(result, key, value, schema);
   return result;
+}
+
+/** Merges one entry of a patch map into `result`, a map of type `schema`. */
+function mergeField(result: PatchDocument, patchKey: string, value: unknown, schema: PatchSchema): void {
+  const isScalarDeletion = patchKey.startsWith(DELETE_PRIMITIVES);
+  const key = isScalarDeletion ? listName(patchKey, DELETE_PRIMITIVES, "primitive list") : patchKey;
+  if (value === null || value === undefined) {
+    delete result[key];
+    return;
+  }
+
+  const current = Object.hasOwn(result, key) ? result[key] : undefined;
+  // The field is new or has changed type, so there is nothing to merge with.
+  if (current === undefined || goTypeOf(current) !== goTypeOf(value)) {
+    if (!isScalarDeletion) setOrDelete(result, key, removeDirectives(withoutNulls(value)));
+    return;
+  }
+
+  if (isObject(value)) {
+    const meta = lookupField(schema, key);
+    const merged = meta.strategy === "replace" ? value : mergeMap(current as PatchDocument, value, meta.type);
+    setOwnProperty(result, key, merged);
+  } else if (Array.isArray(value)) {
+    const meta = lookupList(schema, key);
+    result[key] = mergeList(current as PatchItem[], value, meta, isScalarDeletion);
+  } else {
+    setOwnProperty(result, key, value);
+  }
 }
 
 function setOrDelete(result: PatchDocument, key: string, value: unknown): void {
@@ -133,23 +139,35 @@ function applyElementOrder(result: PatchDocument, patch: PatchDocument, schema: 
     delete patch[key];
     if (!Array.isArray(order)) throw wrongTypeError("[]interface {}", order);
     const name = listName(key, ELEMENT_ORDER, "setElementOrder list");
-    const current = result[name];
-    const patchList = patch[name];
-    if (Object.hasOwn(result, name) && !Array.isArray(current)) throw wrongTypeError("[]interface {}", current);
-    if (Object.hasOwn(patch, name) && !Array.isArray(patchList)) throw wrongTypeError("[]interface {}", patchList);
-    const live = current as PatchItem[] | undefined;
-    const patchItems = patchList as PatchItem[] | undefined;
+
+    const live = optionalList(result, name);
+    const patchItems = optionalList(patch, name);
     const meta = lookupList(schema, name);
     validateOrder(patchItems ?? [], order, meta.mergeKey);
     if (!live && !patchItems) continue;
-    let merged = live ?? [];
-    if (patchItems)
-      merged = live ? mergeList(live, patchItems, meta, false) : (removeDirectives(patchItems) as PatchItem[]);
+
+    const merged = mergeOptionalLists(live, patchItems, meta);
     const [inPatch, serverOnly] = partition(merged, order, meta.mergeKey);
     const kind = sliceElementType(live ?? [], patchItems ?? []);
     result[name] = normalizeOrder(inPatch, serverOnly, order, live ?? [], { mergeKey: meta.mergeKey, kind });
     delete patch[name];
   }
+}
+
+/** Returns a map's list, or undefined if the key is absent. Throws if the value is not a list. */
+function optionalList(map: PatchDocument, key: string): PatchItem[] | undefined {
+  const value = map[key];
+  if (Object.hasOwn(map, key) && !Array.isArray(value)) throw wrongTypeError("[]interface {}", value);
+  return value as PatchItem[] | undefined;
+}
+
+function mergeOptionalLists(
+  live: PatchItem[] | undefined,
+  patchItems: PatchItem[] | undefined,
+  meta: ListMeta,
+): PatchItem[] {
+  if (!patchItems) return live ?? [];
+  return live ? mergeList(live, patchItems, meta) : (removeDirectives(patchItems) as PatchItem[]);
 }
 
 /** Removes maps that contain a `$patch` directive. Returns undefined if the value itself is one. */
@@ -168,7 +186,9 @@ function removeDirectives(value: unknown): unknown {
 interface ListMeta {
   /** Type of the items. */
   readonly type: PatchSchema;
+  /** The field's patch strategy, such as "merge". Empty if it has none. */
   readonly strategy: string;
+  /** The field that identifies an item. Empty if there is none. */
   readonly mergeKey: string;
 }
 
@@ -180,7 +200,7 @@ function mergeList(
   original: readonly PatchItem[],
   patch: readonly PatchItem[],
   meta: ListMeta,
-  isScalarDeletion: boolean,
+  isScalarDeletion = false,
 ): PatchItem[] {
   if (meta.strategy !== "merge" && !isScalarDeletion) return patch as PatchItem[];
   if (original.length === 0 && patch.length === 0) return original as PatchItem[];
@@ -191,15 +211,32 @@ function mergeList(
     const [inPatch, serverOnly] = partition(merged, patch, meta.mergeKey);
     return normalizeOrder(inPatch, serverOnly, patch, original, { mergeKey: meta.mergeKey, kind });
   }
+
   if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${goKindName(meta.type)}`);
-  const [live, patchItems] = applyItemDirectives(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
-  const merged = live.slice();
+  const { live, patchItems } = applyItemDirectives(
+    original as PatchDocument[],
+    patch as PatchDocument[],
+    meta.mergeKey,
+  );
+  const merged = mergeItemsByKey(live, patchItems, meta);
+  const [inPatch, serverOnly] = partition(merged, patchItems, meta.mergeKey);
+  return normalizeOrder(inPatch, serverOnly, patchItems, live, { mergeKey: meta.mergeKey, kind });
+}
+
+/** Merges each patch item into the item with the same merge key, or appends it if there is none. */
+function mergeItemsByKey(
+  live: readonly PatchDocument[],
+  patchItems: readonly PatchDocument[],
+  meta: ListMeta,
+): PatchDocument[] {
   // Index the existing items by merge key. If a key occurs twice, the first item wins.
   const indexByMergeKey = new Map<unknown, number>();
   live.forEach((item, i) => {
     if (Object.hasOwn(item, meta.mergeKey) && !indexByMergeKey.has(item[meta.mergeKey]))
       indexByMergeKey.set(item[meta.mergeKey], i);
   });
+
+  const merged = live.slice();
   for (const item of patchItems) {
     if (!Object.hasOwn(item, meta.mergeKey)) throw missingMergeKeyError(item, meta.mergeKey);
     const key = item[meta.mergeKey];
@@ -214,8 +251,7 @@ function mergeList(
       if (key === null) indexByMergeKey.delete(key);
     }
   }
-  const [inPatch, serverOnly] = partition(merged, patchItems, meta.mergeKey);
-  return normalizeOrder(inPatch, serverOnly, patchItems, live, { mergeKey: meta.mergeKey, kind });
+  return merged;
 }
 
 /** Applies `$patch: delete` and `$patch: replace` items. Returns the remaining list and patch items. */
@@ -223,7 +259,7 @@ function applyItemDirectives(
   original: PatchDocument[],
   patch: PatchDocument[],
   mergeKey: string,
-): [PatchDocument[], PatchDocument[]] {
+): { live: PatchDocument[]; patchItems: PatchDocument[] } {
   const deletedKeys = new Set<unknown>();
   let replace = false;
   const withoutDirectives: PatchDocument[] = [];
@@ -244,13 +280,11 @@ function applyItemDirectives(
       throw unknownDirectiveError(directive, item);
     }
   }
-  if (replace) return [withoutDirectives, []];
-  return [
-    deletedKeys.size > 0
-      ? original.filter((entry) => !(Object.hasOwn(entry, mergeKey) && deletedKeys.has(entry[mergeKey])))
-      : original,
-    withoutDirectives,
-  ];
+
+  if (replace) return { live: withoutDirectives, patchItems: [] };
+  const isDeleted = (item: PatchDocument): boolean => Object.hasOwn(item, mergeKey) && deletedKeys.has(item[mergeKey]);
+  const live = deletedKeys.size > 0 ? original.filter((item) => !isDeleted(item)) : original;
+  return { live, patchItems: withoutDirectives };
 }
 
 /** Returns the name of a type's Go reflect.Kind, for error messages. */
@@ -272,22 +306,23 @@ function strategyOf(field: FieldFact): string {
   return (field.patchStrategy ?? []).find((s) => s !== "retainKeys") ?? "";
 }
 
-/**
- * Looks up a field's patch metadata. Like encoding/json the lookup falls back to a match that ignores case. Source:
- * forked json LookupPatchMetadataForStruct.
- */
+/** Finds a struct's field. Like encoding/json, the lookup falls back to a match that ignores case. */
+function findField(structName: string, key: string): FieldFact | undefined {
+  const fields = fieldsOf(structName);
+  const exactMatch = fields.get(key);
+  if (exactMatch) return exactMatch;
+  const lowercaseKey = key.toLowerCase();
+  return [...fields.values()].find(({ name }) => name.toLowerCase() === lowercaseKey);
+}
+
+/** Looks up a field's patch metadata. Source: forked json LookupPatchMetadataForStruct. */
 function lookupField(schema: PatchSchema, key: string): FieldMeta {
   if (schema && schema.k !== "struct" && schema.k !== "special") {
     throw bareError(
       `merging an object in json but data type is not struct, instead is: ${goKindName({ ...schema, ptr: undefined } as TypeRef)}`,
     );
   }
-  const fields = schema?.k === "struct" ? fieldsOf(schema.name) : undefined;
-  let field = fields?.get(key);
-  if (!field && fields) {
-    const folded = key.toLowerCase();
-    for (const candidate of fields.values()) if (candidate.name.toLowerCase() === folded) field ??= candidate;
-  }
+  const field = schema?.k === "struct" ? findField(schema.name, key) : undefined;
   if (!field) {
     const name = schema?.k === "struct" ? (structFact(schema.name)?.go ?? schema.name) : (schema?.name ?? "");
     throw bareError(`unable to find api field in struct ${name} for the json field ${quote(key)}`);

@@ -32,12 +32,9 @@ export const bindings: ResourceHook<Binding> = {
   async create(input, { kind, namespace }, ctx, services) {
     const podKind = services.kinds.require(PODS);
     const { name = "" } = input.metadata;
-    return bind(input, { kind: podKind, namespace, name, subresource: "binding" }, ctx, services, {
-      kind,
-      namespace,
-      name,
-      subresource: "",
-    });
+    const podTarget = { kind: podKind, namespace, name, subresource: "binding" };
+    const requestTarget = { kind, namespace, name, subresource: "" };
+    return bind(input, podTarget, ctx, services, requestTarget);
   },
 };
 
@@ -75,6 +72,48 @@ function checkBoundAnnotations({ metadata: { annotations }, spec }: Pod, old: Po
   if (errors.length) throw invalid({ group: "", kind: "Binding" }, "", errors);
 }
 
+/** Throws a conflict if the pod does not meet the Binding's preconditions, or cannot be assigned to a node. */
+function checkPodCanBeBound(current: Pod, body: Binding, target: RequestTarget<Pod>): void {
+  const bindingConflict = (reason: string): Error => conflict(BINDING, target.name, reason);
+  const { uid, resourceVersion } = body.metadata;
+  if (uid && uid !== current.metadata.uid)
+    throw conflict(
+      { group: "", resource: "pods" },
+      target.name,
+      `StorageError: invalid object, Code: 4, Key: ${storageKey(target.kind, target.namespace, target.name)}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid}`,
+    );
+  if (resourceVersion && resourceVersion !== current.metadata.resourceVersion)
+    throw bindingConflict("the object has been modified");
+
+  if (current.metadata.deletionTimestamp)
+    throw bindingConflict(`pod ${target.name} is being deleted, cannot be assigned to a host`);
+  if (current.spec.nodeName)
+    throw bindingConflict(`pod ${target.name} is already assigned to node ${quote(current.spec.nodeName)}`);
+  if (current.spec.schedulingGates?.length)
+    throw bindingConflict(`pod ${target.name} has non-empty .spec.schedulingGates`);
+}
+
+/** Returns a copy of the pod with the Binding's node, annotations and labels, and with the PodScheduled condition. */
+function buildBoundPod(current: Pod, body: Binding, release: Release, now: number): Pod {
+  const pod = copyToEdit(current);
+  pod.spec.nodeName = body.target.name;
+
+  const { annotations, labels = {} } = body.metadata;
+  if (annotations) pod.metadata.annotations = { ...pod.metadata.annotations, ...annotations };
+  if (release.features.BindingValidation && Object.keys(annotations ?? {}).length > 0) {
+    dropInitContainerAnnotations(pod.metadata.annotations);
+    checkBoundAnnotations(pod, current, release);
+  }
+  if (Object.keys(labels).length) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
+
+  pod.status = {
+    ...pod.status,
+    nominatedNodeName: undefined,
+    conditions: withPodCondition(pod.status?.conditions, { type: "PodScheduled", status: "True" }, timestamp(now)),
+  };
+  return pod;
+}
+
 /**
  * Handles POST pods/NAME/binding, which assigns a pod to a node. `target` is the pod. Admission sees `requestTarget`,
  * which differs only for the legacy `bindings` resource. Source: BindingREST.
@@ -96,45 +135,14 @@ async function bind(
       const { release } = services.kinds;
       checkBinding(body, target.name, release);
       validate();
-      // upstream checks the name only when it looks up the pod, after all other checks (NamespaceKeyFunc)
+
+      // Upstream checks the name only when it looks up the pod, after all other checks (NamespaceKeyFunc).
       if (target.name === "") throw badRequest("Name parameter required.");
       if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
-      const bindingConflict = (reason: string): Error => conflict(BINDING, target.name, reason);
-      const { uid, resourceVersion } = body.metadata;
-      if (uid && uid !== current.metadata.uid)
-        throw conflict(
-          { group: "", resource: "pods" },
-          target.name,
-          `StorageError: invalid object, Code: 4, Key: ${storageKey(target.kind, target.namespace, target.name)}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${uid}, UID in object meta: ${current.metadata.uid}`,
-        );
-      if (resourceVersion && resourceVersion !== current.metadata.resourceVersion)
-        throw bindingConflict("the object has been modified");
-      if (current.metadata.deletionTimestamp)
-        throw bindingConflict(`pod ${target.name} is being deleted, cannot be assigned to a host`);
-      if (current.spec.nodeName)
-        throw bindingConflict(`pod ${target.name} is already assigned to node ${quote(current.spec.nodeName)}`);
-      if (current.spec.schedulingGates?.length)
-        throw bindingConflict(`pod ${target.name} has non-empty .spec.schedulingGates`);
-      const pod = copyToEdit(current);
-      pod.spec.nodeName = body.target.name;
-      if (body.metadata.annotations)
-        pod.metadata.annotations = { ...pod.metadata.annotations, ...body.metadata.annotations };
-      if (release.features.BindingValidation && Object.keys(body.metadata.annotations ?? {}).length > 0) {
-        dropInitContainerAnnotations(pod.metadata.annotations);
-        checkBoundAnnotations(pod, current, release);
-      }
-      const { labels = {} } = body.metadata;
-      if (Object.keys(labels).length) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
-      pod.status = {
-        ...pod.status,
-        nominatedNodeName: undefined,
-        conditions: withPodCondition(
-          pod.status?.conditions,
-          { type: "PodScheduled", status: "True" },
-          timestamp(attempt.now()),
-        ),
-      };
-      // the server itself writes nodeName and the condition, so no field manager owns them
+      checkPodCanBeBound(current, body, target);
+
+      const pod = buildBoundPod(current, body, release, attempt.now());
+      // The server itself writes nodeName and the condition, so no field manager owns them.
       return { action: "put", object: canonicalize(target.kind, pod) };
     },
   );

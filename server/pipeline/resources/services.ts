@@ -50,6 +50,9 @@ const DEFAULT_SERVICE_CIDR = "kubernetes";
 
 const SERVICE_KIND = { group: "", kind: "Service" };
 
+const findIpAddressKind = ({ kinds }: DecisionServices): Kind | undefined =>
+  kinds.find("networking.k8s.io", "v1", "ipaddresses");
+
 /**
  * Allocates cluster IPs, node ports and IP families (single-stack IPv4). An address is in use if it has an IPAddress
  * object, and a port if a Service lists it. Source: pkg/registry/core/service/storage (alloc.go, storage.go).
@@ -63,7 +66,8 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
       const allocation = new ServiceAllocation(ranges, services, object, ctx);
       allocation.initFamilies(undefined);
       allocation.allocateClusterIP();
-      allocation.createNodePorts();
+      if (hasNodePorts(allocation.spec)) allocation.createNodePorts();
+      if (needsHealthCheckNodePort(allocation.spec)) allocation.allocateHealthCheckPort();
       hideTrafficPolicy(object);
     },
     beginUpdate(object, old, subresource, ctx, services) {
@@ -73,11 +77,15 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
       const allocation = new ServiceAllocation(ranges, services, object, ctx);
       allocation.initFamilies(old);
       if (old.spec?.type === "ExternalName" && object.spec?.type !== "ExternalName") allocation.allocateClusterIP();
-      allocation.updateNodePorts(old.spec ?? {});
+      const oldSpec = old.spec ?? {};
+      if (hasNodePorts(allocation.spec)) allocation.updateNodePorts(oldSpec);
+      // Source: updateHealthCheckNodePort.
+      if (needsHealthCheckNodePort(allocation.spec) && !needsHealthCheckNodePort(oldSpec))
+        allocation.allocateHealthCheckPort();
       hideTrafficPolicy(object);
     },
     writeRelated(old, service, services) {
-      const kind = services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
+      const kind = findIpAddressKind(services);
       if (!kind) return;
       const oldAddresses = getClusterIPs(old);
       const newAddresses = getClusterIPs(service);
@@ -136,27 +144,35 @@ const LOOPBACK = {
 
 type IpAddressWriter = (kind: Kind, address: string, service: Service, services: DecisionServices) => void;
 
+/** Computes the API server's managedFields entry for a new IPAddress, without its time. */
+function computeManagerEntry(
+  kind: Kind,
+  { metadata, spec }: IPAddress,
+  services: DecisionServices,
+): Omit<ManagedFieldsEntry, "time"> {
+  const ctx: RequestContext = { ...LOOPBACK, dryRun: false, fieldValidation: "Ignore", warn: () => {} };
+  const tracked = trackUpdate(services, ctx, { kind, subresource: "" }, undefined, {
+    metadata: { ...metadata },
+    spec,
+  });
+  const { time: _, ...entry } = tracked.metadata.managedFields?.[0] ?? {};
+  return entry;
+}
+
 /** Returns a function that creates IPAddress objects. Their managedFields are computed once and reused. */
 function createIpAddressWriter(): IpAddressWriter {
-  const ctx: RequestContext = { ...LOOPBACK, dryRun: false, fieldValidation: "Ignore", warn: () => {} };
   let cachedManagerEntry: Omit<ManagedFieldsEntry, "time"> | undefined;
   return (kind, address, service, services) => {
     const { metadata, spec } = addressObject(address, service);
     commitInTransaction(services, kind, storageKey(kind, "", metadata.name ?? ""), (current) => {
       if (current) return { action: "none", object: current };
+
       const time = timestamp(services.now());
-      if (!cachedManagerEntry) {
-        const tracked = trackUpdate(services, ctx, { kind, subresource: "" }, undefined, {
-          metadata: { ...metadata },
-          spec,
-        });
-        const [{ time: _, ...entry } = {}] = tracked.metadata.managedFields ?? [];
-        cachedManagerEntry = entry;
-      }
+      cachedManagerEntry ??= computeManagerEntry(kind, { metadata, spec }, services);
       const { name, labels } = metadata;
       const { manager, operation, apiVersion, ...rest } = cachedManagerEntry;
       const managedFields = [{ manager, operation, apiVersion, time, ...rest }];
-      // the fields are in Go's order, so the object is already canonical
+      // The fields are in Go's order, so the object is already canonical.
       const object: IPAddress = {
         kind: kind.kind,
         apiVersion: apiVersionOf(kind),
@@ -187,7 +203,7 @@ const hasNodePorts = (spec: PartialServiceSpec): boolean => spec.type === "NodeP
 
 /** Allocates addresses and ports for one write of a Service, and sets them in its spec. */
 class ServiceAllocation {
-  private readonly spec: PartialServiceSpec;
+  readonly spec: PartialServiceSpec;
   private readonly name: string;
   private operation: PortOperation | undefined;
 
@@ -201,13 +217,14 @@ class ServiceAllocation {
     this.spec = object.spec;
     this.name = object.metadata.name ?? "";
   }
+
   private invalidError(field: string, value: unknown, reason: string): Error {
     return invalid(SERVICE_KIND, this.name, [invalidField(field, value, reason)]);
   }
 
   /** Returns a function that tests whether an IP address, in canonical form, is already allocated. */
   private createAllocatedCheck(): (address: string) => boolean {
-    const kind = this.services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
+    const kind = findIpAddressKind(this.services);
     if (!kind) return () => false;
     const prefix = storagePrefix(kind);
     return (address) => this.services.store.get(prefix + address) !== undefined;
@@ -225,16 +242,21 @@ class ServiceAllocation {
     const cidrs = lookupObjects(this.services, SERVICE_CIDRS);
     // The default ServiceCIDR comes first.
     const ranges = addressRanges([...cidrs.filter(isDefault), ...cidrs.filter((object) => !isDefault(object))]);
-    const requested = spec.clusterIPs?.[0] ?? "";
-    if (requested) {
-      const reason = this.ctx.dryRun
-        ? validateDryRunAddress(requested, ranges)
-        : this.allocationError(requested, ranges);
-      if (reason !== undefined)
-        throw this.invalidError("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${requested}: ${reason}`);
-      spec.clusterIP = requested;
-      return;
-    }
+    const requested = spec.clusterIPs?.[0];
+    if (requested) this.allocateRequestedIP(requested, ranges);
+    else this.allocateAnyIP(ranges);
+  }
+
+  private allocateRequestedIP(requested: string, ranges: readonly AddressRange[]): void {
+    const { spec } = this;
+    const reason = this.ctx.dryRun ? validateDryRunAddress(requested, ranges) : this.allocationError(requested, ranges);
+    if (reason !== undefined)
+      throw this.invalidError("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${requested}: ${reason}`);
+    spec.clusterIP = requested;
+  }
+
+  private allocateAnyIP(ranges: readonly AddressRange[]): void {
+    const { spec } = this;
     const address = this.ctx.dryRun
       ? this.dryRunAddress(ranges)
       : pickFreeAddress(ranges, this.createAllocatedCheck(), () => this.services.random());
@@ -253,10 +275,7 @@ class ServiceAllocation {
    */
   private validateAddressObject(address: string): string | undefined {
     const object = addressObject(address, this.object);
-    const errors =
-      this.services.kinds
-        .find("networking.k8s.io", "v1", "ipaddresses")
-        ?.validate?.(object, this.services.kinds.release) ?? [];
+    const errors = findIpAddressKind(this.services)?.validate?.(object, this.services.kinds.release) ?? [];
     if (errors.length === 0) return undefined;
     return invalid({ group: "networking.k8s.io", kind: "IPAddress" }, object.metadata.name ?? "", errors).message;
   }
@@ -311,49 +330,48 @@ class ServiceAllocation {
    */
   createNodePorts(): void {
     const { spec } = this;
-    if (hasNodePorts(spec)) {
-      const nodePortByPort = new Map<number, number>();
-      const requested = requestedPorts(spec.ports ?? []);
-      for (const [i, port] of (spec.ports ?? []).entries()) {
-        if (!port.nodePort && !needsNodePort(spec)) continue;
-        const sharedNodePort = nodePortByPort.get(port.port);
-        if (sharedNodePort === undefined) {
-          const requestedPort = requested.get(port.port) ?? 0;
-          if (requestedPort) this.allocateRequestedPort(requestedPort, i);
-          port.nodePort = requestedPort || this.allocateAnyPort();
-          nodePortByPort.set(port.port, port.nodePort);
-        } else if (!port.nodePort) port.nodePort = sharedNodePort;
-        else if (port.nodePort !== sharedNodePort) this.allocateRequestedPort(port.nodePort, i);
+    const nodePortByPort = new Map<number, number>();
+    const requested = requestedPorts(spec.ports ?? []);
+    for (const [i, port] of (spec.ports ?? []).entries()) {
+      if (!port.nodePort && !needsNodePort(spec)) continue;
+
+      const sharedNodePort = nodePortByPort.get(port.port);
+      if (sharedNodePort !== undefined) {
+        port.nodePort ||= sharedNodePort;
+        if (port.nodePort !== sharedNodePort) this.allocateRequestedPort(port.nodePort, i);
+        continue;
       }
+
+      const requestedPort = requested.get(port.port);
+      if (requestedPort) this.allocateRequestedPort(requestedPort, i);
+      port.nodePort = requestedPort || this.allocateAnyPort();
+      nodePortByPort.set(port.port, port.nodePort);
     }
-    if (needsHealthCheckNodePort(spec)) this.allocateHealthCheckPort();
   }
 
   /**
    * Allocates the node ports that an update adds. Ports that the update releases stay allocated until the commit.
-   * Source: updateNodePorts, updateHealthCheckNodePort. Released ports stay allocated until the commit.
+   * Source: updateNodePorts.
    */
   updateNodePorts(old: PartialServiceSpec): void {
     const { spec } = this;
-    if (hasNodePorts(spec)) {
-      const ownedPorts = new Set(nodePortsOf(old));
-      const seen = new Set<string>();
-      for (const [i, port] of (spec.ports ?? []).entries()) {
-        if (!port.nodePort && !needsNodePort(spec)) continue;
-        if (!port.nodePort) port.nodePort = this.allocateAnyPort();
-        else if (!ownedPorts.has(port.nodePort)) {
-          this.allocateRequestedPort(port.nodePort, i);
-          ownedPorts.add(port.nodePort);
-        }
-        const key = `{${port.protocol ?? ""} ${port.nodePort}}`;
-        if (seen.has(key)) throw bareError(`duplicate nodePort: ${key}`);
-        seen.add(key);
+    const ownedPorts = new Set(nodePortsOf(old));
+    const seen = new Set<string>();
+    for (const [i, port] of (spec.ports ?? []).entries()) {
+      if (!port.nodePort && !needsNodePort(spec)) continue;
+      if (!port.nodePort) port.nodePort = this.allocateAnyPort();
+      else if (!ownedPorts.has(port.nodePort)) {
+        this.allocateRequestedPort(port.nodePort, i);
+        ownedPorts.add(port.nodePort);
       }
+
+      const key = `{${port.protocol ?? ""} ${port.nodePort}}`;
+      if (seen.has(key)) throw bareError(`duplicate nodePort: ${key}`);
+      seen.add(key);
     }
-    if (needsHealthCheckNodePort(spec) && !needsHealthCheckNodePort(old)) this.allocateHealthCheckPort();
   }
 
-  private allocateHealthCheckPort(): void {
+  allocateHealthCheckPort(): void {
     const requested = this.spec.healthCheckNodePort;
     if (requested) {
       const reason = this.portAllocator().allocate(requested);
@@ -370,14 +388,18 @@ class ServiceAllocation {
 /** Checks a requested address for a dry run, which tests only the range and not whether the address is in use. */
 function validateDryRunAddress(requested: string, ranges: readonly AddressRange[]): string | undefined {
   const numericAddress = addressNumber(requested);
-  const range =
-    ranges.find((candidate) => numericAddress !== undefined && rangeContains(candidate, numericAddress)) ?? ranges[0];
+  const containingRange =
+    numericAddress === undefined ? undefined : ranges.find((range) => rangeContains(range, numericAddress));
+  const range = containingRange ?? ranges[0];
   if (!range?.ready) return NOT_READY;
-  return numericAddress !== undefined && rangeContains(range, numericAddress)
-    ? undefined
-    : notInRange(addressName(requested), range);
+  return containingRange ? undefined : notInRange(addressName(requested), range);
 }
 
 /** Maps each Service port number to the first node port that the spec requests for it. */
-const requestedPorts = (ports: readonly ServicePort[]): ReadonlyMap<number, number> =>
-  new Map(ports.flatMap(({ port, nodePort }): [number, number][] => (nodePort ? [[port, nodePort]] : [])).reverse());
+function requestedPorts(ports: readonly ServicePort[]): ReadonlyMap<number, number> {
+  const nodePortByPort = new Map<number, number>();
+  for (const { port, nodePort } of ports) {
+    if (nodePort && !nodePortByPort.has(port)) nodePortByPort.set(port, nodePort);
+  }
+  return nodePortByPort;
+}

@@ -41,11 +41,17 @@ interface FrameHandler {
   data(id: number, bytes: Buffer, isLast: boolean): void;
 }
 
+/** A data frame whose body has not arrived completely. */
+interface PartialSpdyDataFrame {
+  readonly id: number;
+  remainingBytes: number;
+  readonly isLast: boolean;
+}
+
 /** Splits the bytes of a connection into frames. Throws SpdyError. */
 export class FrameReader {
   private unparsed: Buffer = Buffer.alloc(0);
-  /** The data frame that is not complete yet. */
-  private partialFrame: { id: number; remainingBytes: number; isLast: boolean } | undefined;
+  private partialFrame: PartialSpdyDataFrame | undefined;
   private readonly headers = new HeaderReader();
 
   constructor(private readonly handler: FrameHandler) {}
@@ -55,36 +61,50 @@ export class FrameReader {
     this.unparsed = Buffer.alloc(0);
     // The second condition delivers an empty data frame, which may carry the FIN flag.
     while (data.length > 0 || this.partialFrame?.remainingBytes === 0) {
-      if (this.partialFrame) {
-        const part = data.subarray(0, this.partialFrame.remainingBytes);
-        data = data.subarray(part.length);
-        this.partialFrame.remainingBytes -= part.length;
-        const { id, remainingBytes, isLast } = this.partialFrame;
-        if (remainingBytes === 0) this.partialFrame = undefined;
-        this.handler.data(id, part, remainingBytes === 0 && isLast);
-        continue;
-      }
-      if (data.length < HEADER_BYTES) break;
-      const firstWord = data.readUInt32BE(0);
-      const flags = data[4];
-      const length = data.readUIntBE(5, 3);
-      if (firstWord < CONTROL_BIT) {
-        if (firstWord === 0) throw new SpdyError("data of no stream");
-        this.partialFrame = { id: firstWord, remainingBytes: length, isLast: (flags & FLAG_FIN) !== 0 };
-        data = data.subarray(HEADER_BYTES);
-        continue;
-      }
-      if (length > MAX_CONTROL_BYTES) throw new SpdyError("a control frame is too long");
-      if (data.length < HEADER_BYTES + length) break;
-      const version = (firstWord >>> 16) & 0x7fff;
-      if (version !== VERSION) throw new SpdyError("not SPDY/3");
-      this.handler.control(this.parse(firstWord & 0xffff, flags, data.subarray(HEADER_BYTES, HEADER_BYTES + length)));
-      data = data.subarray(HEADER_BYTES + length);
+      const rest = this.partialFrame ? this.readData(this.partialFrame, data) : this.readFrameStart(data);
+      if (!rest) break;
+      data = rest;
     }
     this.unparsed = data;
   }
 
-  private parse(type: number, flags: number, body: Buffer): SpdyFrame {
+  /** Delivers the bytes that belong to the current data frame, and returns the remaining bytes. */
+  private readData(frame: PartialSpdyDataFrame, data: Buffer): Buffer {
+    const part = data.subarray(0, frame.remainingBytes);
+    frame.remainingBytes -= part.length;
+    const isComplete = frame.remainingBytes === 0;
+    if (isComplete) this.partialFrame = undefined;
+    this.handler.data(frame.id, part, isComplete && frame.isLast);
+    return data.subarray(part.length);
+  }
+
+  /**
+   * Reads a data frame's header, or a whole control frame. Returns the remaining bytes, or undefined if more bytes must
+   * arrive first.
+   */
+  private readFrameStart(data: Buffer): Buffer | undefined {
+    if (data.length < HEADER_BYTES) return undefined;
+    const firstWord = data.readUInt32BE(0);
+    const flags = data[4];
+    const length = data.readUIntBE(5, 3);
+    const isDataFrame = firstWord < CONTROL_BIT;
+    if (isDataFrame) {
+      if (firstWord === 0) throw new SpdyError("data of no stream");
+      this.partialFrame = { id: firstWord, remainingBytes: length, isLast: (flags & FLAG_FIN) !== 0 };
+      return data.subarray(HEADER_BYTES);
+    }
+
+    if (length > MAX_CONTROL_BYTES) throw new SpdyError("a control frame is too long");
+    const end = HEADER_BYTES + length;
+    if (data.length < end) return undefined;
+    const version = (firstWord >>> 16) & 0x7fff;
+    if (version !== VERSION) throw new SpdyError("not SPDY/3");
+    const type = firstWord & 0xffff;
+    this.handler.control(this.parseControlFrame(type, flags, data.subarray(HEADER_BYTES, end)));
+    return data.subarray(end);
+  }
+
+  private parseControlFrame(type: number, flags: number, body: Buffer): SpdyFrame {
     const isLast = (flags & FLAG_FIN) !== 0;
     const check = (isValid: boolean): void => {
       if (!isValid) throw new SpdyError(`control frame ${type} is malformed`);
@@ -117,7 +137,7 @@ export class FrameReader {
         return { type: "goaway", last: body.readUInt32BE(0), status: body.readUInt32BE(4) };
       case FRAME_TYPE.headers:
         check(body.length > 4);
-        // decode ignored headers too, because all header blocks share one zlib stream
+        // Decode ignored headers too, because all header blocks share one zlib stream.
         this.headers.read(body.subarray(4));
         return { type: "other" };
       case FRAME_TYPE.windowUpdate:
@@ -133,7 +153,7 @@ export class FrameReader {
 const flagsAndLength = (isLast: boolean, length: number): number => (isLast ? FLAG_FIN << 24 : 0) + length;
 
 /** Encodes a control frame. Numbers in `body` are written as 32-bit words. */
-function controlFrame(type: number, isLast: boolean, ...body: readonly (number | Buffer)[]): Buffer {
+function controlFrame(type: number, body: readonly (number | Buffer)[], isLast = false): Buffer {
   const bytes = body.map((part) => {
     if (typeof part !== "number") return part;
     const word = Buffer.alloc(4);
@@ -141,7 +161,7 @@ function controlFrame(type: number, isLast: boolean, ...body: readonly (number |
     return word;
   });
   const head = Buffer.alloc(HEADER_BYTES);
-  head.writeUInt16BE(0x8000 | VERSION, 0);
+  head.writeUInt16BE((CONTROL_BIT >>> 16) | VERSION, 0);
   head.writeUInt16BE(type, 2);
   const bodyLength = bytes.reduce((sum, { length }) => sum + length, 0);
   head.writeUInt32BE(flagsAndLength(isLast, bodyLength), 4);
@@ -150,13 +170,13 @@ function controlFrame(type: number, isLast: boolean, ...body: readonly (number |
 
 /** Encodes a SYN_STREAM frame with no associated stream, and with priority and slot 0. */
 export const streamFrame = (id: number, headers: SpdyHeaders, writer: HeaderWriter, isLast = false): Buffer =>
-  controlFrame(FRAME_TYPE.synStream, isLast, id, 0, Buffer.alloc(2), writer.write(headers));
+  controlFrame(FRAME_TYPE.synStream, [id, 0, Buffer.alloc(2), writer.write(headers)], isLast);
 export const replyFrame = (id: number, writer: HeaderWriter): Buffer =>
-  controlFrame(FRAME_TYPE.synReply, false, id, writer.write(new Map()));
-export const resetFrame = (id: number, status: number): Buffer => controlFrame(FRAME_TYPE.rstStream, false, id, status);
-export const pingFrame = (id: number): Buffer => controlFrame(FRAME_TYPE.ping, false, id);
-export const goAwayFrame = (last: number, status: number): Buffer =>
-  controlFrame(FRAME_TYPE.goAway, false, last, status);
+  controlFrame(FRAME_TYPE.synReply, [id, writer.write(new Map())]);
+export const resetFrame = (id: number, status: number): Buffer => controlFrame(FRAME_TYPE.rstStream, [id, status]);
+export const pingFrame = (id: number): Buffer => controlFrame(FRAME_TYPE.ping, [id]);
+export const goAwayFrame = (lastStreamId: number, status: number): Buffer =>
+  controlFrame(FRAME_TYPE.goAway, [lastStreamId, status]);
 
 export function dataFrame(id: number, bytes: Uint8Array, isLast: boolean): Buffer {
   const head = Buffer.alloc(HEADER_BYTES);

@@ -28,25 +28,26 @@ export type MapAnchors = ReadonlyMap<string, MapAnchor>;
 /** Returns the line anchors of pods, by pod key. */
 export function podAnchors(groups: readonly MapGroup[], column: number): MapAnchors {
   const anchors = new Map<string, MapAnchor>();
-  for (const { sections } of groups)
-    for (const { key, top, height, form, slots } of sections) {
-      const sectionAnchor: MapAnchor = {
-        id: key,
-        column,
-        middle: top + height / 2,
-        keys: slots.map(({ slot }) => slot.key),
-      };
-      for (const { slot, top: slotTop } of slots)
-        anchors.set(
-          slot.key,
-          form !== "names"
-            ? sectionAnchor
-            : { id: slot.key, column, middle: slotTop + (ROW - GAP) / 2, keys: [slot.key] },
-        );
+  for (const { key, top, height, form, slots } of groups.flatMap(({ sections }) => sections)) {
+    const sectionAnchor: MapAnchor = {
+      id: key,
+      column,
+      middle: top + height / 2,
+      keys: slots.map(({ slot }) => slot.key),
+    };
+    // A pod that is listed by name has its own row. Collapsed pods share the anchor of their section.
+    for (const { slot, top: slotTop } of slots) {
+      const anchor =
+        form === "names"
+          ? { id: slot.key, column, middle: slotTop + (ROW - GAP) / 2, keys: [slot.key] }
+          : sectionAnchor;
+      anchors.set(slot.key, anchor);
     }
+  }
   return anchors;
 }
 
+/** Returns the line anchors of cards, by object key. Objects that are collapsed into one card share its anchor. */
 export function cardAnchors(cards: readonly MapCard[], column: number): MapAnchors {
   const anchors = new Map<string, MapAnchor>();
   for (const { key, top, height, folded } of cards) {
@@ -56,33 +57,63 @@ export function cardAnchors(cards: readonly MapCard[], column: number): MapAncho
   return anchors;
 }
 
+/** Collects at most one line for each pair of anchors. */
+class MapLineSet {
+  // Nested maps, because building a string key for each of thousands of collapsed pods would be slow.
+  private readonly linesBySource = new Map<MapAnchor, Map<MapAnchor, MapLine>>();
+
+  constructor(private readonly anchors: MapAnchors) {}
+
+  /** Connects two objects, if both are on the map. */
+  add(fromKey: string, toKey: string, isUnready = false): void {
+    const from = this.anchors.get(fromKey);
+    const to = this.anchors.get(toKey);
+    if (!from || !to) return;
+
+    let linesByTarget = this.linesBySource.get(from);
+    if (!linesByTarget) {
+      linesByTarget = new Map();
+      this.linesBySource.set(from, linesByTarget);
+    }
+    const existing = linesByTarget.get(to);
+    // A line to collapsed pods is solid if any of them is ready.
+    if (!existing || (existing.isUnready && !isUnready)) linesByTarget.set(to, { from, to, isUnready });
+  }
+
+  toArray(): MapLine[] {
+    return [...this.linesBySource.values()].flatMap((linesByTarget) => [...linesByTarget.values()]);
+  }
+}
+
+function connectPodsToClaims(lines: MapLineSet, { group, sections }: MapGroup): void {
+  for (const { slots } of sections) {
+    for (const { slot } of slots) {
+      for (const { name } of slot.claims)
+        lines.add(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
+    }
+  }
+}
+
+/**
+ * Builds the lines from Ingresses to Services, from Services to pods, from pods to claims, and from claims to volumes.
+ */
 export function linesBetween(
   { ingresses, services, volumes }: ViewModel,
   groups: readonly MapGroup[],
   anchors: MapAnchors,
 ): readonly MapLine[] {
-  // Nested maps, because building a string key for each of thousands of folded pods would be slow.
-  const lines = new Map<MapAnchor, Map<MapAnchor, MapLine>>();
-  const addLine = (fromKey: string, toKey: string, isUnready = false): void => {
-    const from = anchors.get(fromKey);
-    const to = anchors.get(toKey);
-    if (!from || !to) return;
-    const linesByTarget = lines.get(from) ?? new Map<MapAnchor, MapLine>();
-    if (linesByTarget.size === 0) lines.set(from, linesByTarget);
-    const existing = linesByTarget.get(to);
-    // A line to folded pods is solid if any of them is ready.
-    if (!existing || (existing.isUnready && !isUnready)) linesByTarget.set(to, { from, to, isUnready });
-  };
-  for (const { key, routes } of ingresses) for (const { to } of routes) if (to) addLine(key, to);
-  for (const { key, endpoints } of services) for (const pod of endpoints) addLine(key, pod.key, !pod.ready);
-  for (const { key, claim } of volumes.claims)
-    if (claim.volume) addLine(key, keyOf("PersistentVolume", "", claim.volume));
-  for (const { group, sections } of groups)
-    for (const { slots } of sections)
-      for (const { slot } of slots)
-        for (const { name } of slot.claims)
-          addLine(slot.key, keyOf("PersistentVolumeClaim", group.namespace, name), !slot.pod);
-  return [...lines.values()].flatMap((linesByTarget) => [...linesByTarget.values()]);
+  const lines = new MapLineSet(anchors);
+  for (const { key, routes } of ingresses) {
+    for (const { to } of routes) if (to) lines.add(key, to);
+  }
+  for (const { key, endpoints } of services) {
+    for (const pod of endpoints) lines.add(key, pod.key, !pod.ready);
+  }
+  for (const { key, claim } of volumes.claims) {
+    if (claim.volume) lines.add(key, keyOf("PersistentVolume", "", claim.volume));
+  }
+  for (const group of groups) connectPodsToClaims(lines, group);
+  return lines.toArray();
 }
 
 /** Builds lines from each policy's allowed source workloads to the workloads that it selects. */

@@ -1,15 +1,18 @@
-/** Splits the map of a namespace into parts that no line connects. Pure. */
+/** Splits the map of a namespace into connected components: parts that have no line between them. Pure. */
 import { keyOf, summaryKey } from "../../history/summary.js";
 import type { IngressModel } from "../ingresses.js";
 import { addTo } from "../lists.js";
 import type { ViewModel } from "../view-model.js";
 import type { MapOrder } from "./order.js";
 
-/** The key of the part that collects all claims and volumes without a pod. */
+/** The key of the component that collects all claims and volumes without a pod. */
 const UNUSED = "unused storage";
 
+/** The keys of two objects that belong in the same component. A pod is represented by its workload. */
+type ComponentLink = readonly [string, string];
+
 /** Builds a union-find over the links, and returns a function that finds a key's root. */
-function createRootFinder(links: Iterable<readonly [string, string]>): (key: string) => string {
+function createRootFinder(links: Iterable<ComponentLink>): (key: string) => string {
   const parents = new Map<string, string>();
   const rootOf = (key: string): string => {
     let root = key;
@@ -21,12 +24,10 @@ function createRootFinder(links: Iterable<readonly [string, string]>): (key: str
   return rootOf;
 }
 
-/** Yields pairs of keys that belong in the same component. A pod is represented by its workload. */
-function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<readonly [string, string]> {
+/** Links each claim to its workloads, and all unused claims and volumes to each other. */
+function* findStorageLinks(model: ViewModel): Iterable<ComponentLink> {
   const usedClaims = new Set<string>();
-  const workloadByPod = new Map<string, string>();
   for (const { key, namespace, slots, retainedClaims } of model.groups) {
-    for (const slot of slots) workloadByPod.set(slot.key, key);
     const claims = slots.flatMap((slot) =>
       slot.claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name)),
     );
@@ -35,19 +36,38 @@ function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<
       yield [key, claim];
     }
   }
+
+  for (const { key } of [...model.volumes.claims, ...model.volumes.unbound]) {
+    if (!usedClaims.has(key)) yield [UNUSED, key];
+  }
+}
+
+function workloadKeysByPod(model: ViewModel): Map<string, string> {
+  const workloadByPod = new Map<string, string>();
+  for (const { key, slots } of model.groups) {
+    for (const slot of slots) workloadByPod.set(slot.key, key);
+  }
+  return workloadByPod;
+}
+
+/** Links Services and NetworkPolicies to their workloads. */
+function* findNetworkLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<ComponentLink> {
+  const workloadByPod = workloadKeysByPod(model);
   for (const { key, endpoints } of model.services) {
     for (const group of backends.get(key) ?? []) yield [group.key, key];
-    for (const group of new Set(endpoints.map((pod) => workloadByPod.get(pod.key) ?? key))) yield [group, key];
+    const endpointWorkloads = new Set(endpoints.map((pod) => workloadByPod.get(pod.key) ?? key));
+    for (const workload of endpointWorkloads) yield [workload, key];
   }
-  for (const { key, pods, allowed } of model.policies)
-    if (allowed.size > 0) for (const other of [...pods, ...allowed]) yield [workloadByPod.get(other) ?? other, key];
-  for (const { key } of [...model.volumes.claims, ...model.volumes.unbound])
-    if (!usedClaims.has(key)) yield [UNUSED, key];
+
+  for (const { key, pods, allowed } of model.policies) {
+    if (allowed.size === 0) continue;
+    for (const other of [...pods, ...allowed]) yield [workloadByPod.get(other) ?? other, key];
+  }
 }
 
 /** Splits a map into connected components, in workload order. Components without a workload come last. */
 export function splitIntoComponents(model: ViewModel, backends: MapOrder["backends"]): readonly ViewModel[] {
-  const rootOf = createRootFinder(findLinks(model, backends));
+  const rootOf = createRootFinder([...findStorageLinks(model), ...findNetworkLinks(model, backends)]);
   const roots = new Set<string>();
   // Groups items by component, and returns a function that looks up a component's items. Each new component is also
   // appended to `roots`, so the order of these calls sets the order of the result.
@@ -61,7 +81,9 @@ export function splitIntoComponents(model: ViewModel, backends: MapOrder["backen
   };
   const groupsIn = groupByComponent(model.groups);
   const servicesIn = groupByComponent(model.services);
-  // Repeat an Ingress in each part that it routes to. Treating it as a link would often merge all parts into one.
+
+  // Repeat an Ingress in each component that it routes to. Treating it as a link would often merge all components into
+  // one.
   const ingresses = new Map<string, IngressModel[]>();
   for (const ingress of model.ingresses) {
     const targets = new Set(
@@ -72,6 +94,7 @@ export function splitIntoComponents(model: ViewModel, backends: MapOrder["backen
       roots.add(root);
     }
   }
+
   const claimsIn = groupByComponent(model.volumes.claims);
   const unboundVolumesIn = groupByComponent(model.volumes.unbound);
   return [...roots].map((root) => ({

@@ -25,11 +25,11 @@ const isSet = (value: unknown): boolean =>
   value !== 0 &&
   !(Array.isArray(value) && value.length === 0);
 
-/** Returns the fields that a schema sets. */
+/** Returns the fields that a schema sets. A zero, as in `minimum: 0`, counts as set. */
 const presentFields = (schema: JSONSchemaProps): string[] =>
-  Object.entries(schema).flatMap(([field, value]) =>
-    isSet(value) || (value === 0 && field !== "type") ? [field] : [],
-  );
+  Object.entries(schema)
+    .filter(([field, value]) => isSet(value) || (value === 0 && field !== "type"))
+    .map(([field]) => field);
 
 const UNSUPPORTED = new Set([
   "id",
@@ -44,9 +44,17 @@ const UNSUPPORTED = new Set([
 /** Whether an unsupported field is in use. An empty map counts as unused, except in `additionalItems`. */
 function isUnsupported(field: string, value: unknown): boolean {
   if (!UNSUPPORTED.has(field)) return false;
-  return typeof value === "object" && value !== null && field !== "additionalItems"
-    ? Object.keys(value).length > 0
-    : value !== undefined && value !== "";
+  if (typeof value === "object" && value !== null && field !== "additionalItems") return Object.keys(value).length > 0;
+  return value !== undefined && value !== "";
+}
+
+/** Like `findUnsupportedField`, but ignores nested schemas. */
+function findOwnUnsupportedField(schema: JSONSchemaProps): string | undefined {
+  for (const field in schema) {
+    if (isUnsupported(field, schema[field as keyof JSONSchemaProps]))
+      return `OpenAPIV3Schema '${field === "$schema" ? "schema" : field}' is not supported`;
+  }
+  return undefined;
 }
 
 /**
@@ -55,21 +63,25 @@ function isUnsupported(field: string, value: unknown): boolean {
  */
 export function findUnsupportedField(schema: JSONSchemaProps): string | undefined {
   if (isPlain(schema)) return undefined;
-  for (const field in schema)
-    if (isUnsupported(field, schema[field as keyof JSONSchemaProps]))
-      return `OpenAPIV3Schema '${field === "$schema" ? "schema" : field}' is not supported`;
   const { not, allOf, anyOf, oneOf, items, properties, additionalProperties } = schema;
-  let error = not && findUnsupportedField(not);
-  for (const list of [allOf, anyOf, oneOf])
+
+  // `??=` keeps the first error, and skips the remaining subschemas.
+  let error = findOwnUnsupportedField(schema);
+  if (not) error ??= findUnsupportedField(not);
+  for (const list of [allOf, anyOf, oneOf]) {
     for (const subschema of list ?? []) error ??= findUnsupportedField(subschema);
+  }
   if (error) return error;
+
   if (schema["x-kubernetes-preserve-unknown-fields"] === false)
     return "internal error: 'x-kubernetes-preserve-unknown-fields' must be true or undefined";
   if (Array.isArray(items))
     return items.length > 0 ? "OpenAPIV3Schema 'items' must be a schema, but is an array" : undefined;
+
   if (items) error = findUnsupportedField(items);
   for (const name in properties) error ??= findUnsupportedField(properties[name]);
-  return error ?? (typeof additionalProperties === "object" ? findUnsupportedField(additionalProperties) : undefined);
+  if (typeof additionalProperties === "object") error ??= findUnsupportedField(additionalProperties);
+  return error;
 }
 
 /** Returns all errors, sorted by message. The schema must have passed `findUnsupportedField`. */
@@ -77,23 +89,29 @@ export function structuralErrors(schema: JSONSchemaProps, path: string): FieldEr
   const errors: FieldError[] = [];
   validateInvariants(schema, "root", path, errors);
   validateNestedValueValidation(schema, schema, path, path, errors);
-  const text = (error: FieldError): string => `${error.field}: ${error.message}`;
-  return errors.length < 2
-    ? errors
-    : errors
-        .map((error) => [text(error), error] as const)
-        .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
-        .map(([, error]) => error);
+  return sortedByText(errors);
 }
+
+function sortedByText(errors: FieldError[]): FieldError[] {
+  if (errors.length < 2) return errors;
+  const entries = errors.map((error) => ({ text: `${error.field}: ${error.message}`, error }));
+  entries.sort((a, b) => {
+    if (a.text === b.text) return 0;
+    return a.text < b.text ? -1 : 1;
+  });
+  return entries.map(({ error }) => error);
+}
+
+const isEmbeddedResource = (schema: JSONSchemaProps): boolean => schema["x-kubernetes-embedded-resource"] === true;
+const allowsIntOrString = (schema: JSONSchemaProps): boolean => schema["x-kubernetes-int-or-string"] === true;
+const preservesUnknownFields = (schema: JSONSchemaProps): boolean =>
+  schema["x-kubernetes-preserve-unknown-fields"] === true;
 
 /** Checks recursively that each node declares a type, and that its Kubernetes extensions are consistent. */
 function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
   if (level !== "root" && isPlain(schema)) return;
   const { type = "", properties = {}, additionalProperties: additional } = schema;
   const items = itemOf(schema);
-  const embedded = schema["x-kubernetes-embedded-resource"] === true;
-  const intOrString = schema["x-kubernetes-int-or-string"] === true;
-  const preservesUnknown = schema["x-kubernetes-preserve-unknown-fields"] === true;
 
   if (items) validateInvariants(items, "item", `${path}.items`, errors);
   else if (type === "array") errors.push(required(`${path}.items`, "must be specified"));
@@ -103,39 +121,56 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
     errors.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
   if (typeof additional === "object") validateInvariants(additional, "field", `${path}.additionalProperties`, errors);
 
-  if (intOrString && preservesUnknown)
-    errors.push(
-      invalid(
-        `${path}.x-kubernetes-preserve-unknown-fields`,
-        true,
-        "must be false if x-kubernetes-int-or-string is true",
-      ),
-    );
-  if (intOrString && embedded)
-    errors.push(
-      invalid(`${path}.x-kubernetes-embedded-resource`, true, "must be false if x-kubernetes-int-or-string is true"),
-    );
-  validateValueValidation(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, errors);
+  if (allowsIntOrString(schema)) validateIntOrString(schema, path, errors);
+  validateValueValidation(schema, path, errors, {
+    skipAnyOf: isIntOrString(schema.anyOf),
+    skipFirstAnyOf: isIntOrString(schema.allOf?.[0]?.anyOf),
+  });
+  validateDeclaredType(schema, level, path, errors);
+  if (level === "root" || isEmbeddedResource(schema)) validateResourceFields(schema, level, path, errors);
+  if (isEmbeddedResource(schema)) validateEmbeddedProperties(schema, path, errors);
+}
 
-  if (embedded && type !== "object") {
+/** Rejects the extensions that conflict with `x-kubernetes-int-or-string`. */
+function validateIntOrString(schema: JSONSchemaProps, path: string, errors: FieldError[]): void {
+  const text = "must be false if x-kubernetes-int-or-string is true";
+  if (preservesUnknownFields(schema)) errors.push(invalid(`${path}.x-kubernetes-preserve-unknown-fields`, true, text));
+  if (isEmbeddedResource(schema)) errors.push(invalid(`${path}.x-kubernetes-embedded-resource`, true, text));
+}
+
+/** Checks that a node declares a type. The root must be an object, and an embedded resource an object but not a map. */
+function validateDeclaredType(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
+  const { type = "" } = schema;
+  if (isEmbeddedResource(schema) && type !== "object") {
     const text = "must be object if x-kubernetes-embedded-resource is true";
     errors.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
-  } else if (type === "" && !intOrString && !preservesUnknown)
+  } else if (type === "" && !allowsIntOrString(schema) && !preservesUnknownFields(schema)) {
     errors.push(required(`${path}.type`, `must not be empty ${LEVEL_DESCRIPTIONS[level]}`));
-  if (embedded && additional !== undefined)
+  }
+  if (isEmbeddedResource(schema) && schema.additionalProperties !== undefined)
     errors.push(forbidden(`${path}.additionalProperties`, "must not be used if x-kubernetes-embedded-resource is set"));
   if (level === "root" && type !== "" && type !== "object")
     errors.push(invalid(`${path}.type`, type, "must be object at the root"));
+}
 
-  const isResource = level === "root" || embedded;
+/** Validates the schemas of `kind`, `apiVersion` and `metadata`, at the root or in an embedded resource. */
+function validateResourceFields(
+  { properties = {} }: JSONSchemaProps,
+  level: SchemaLevel,
+  path: string,
+  errors: FieldError[],
+): void {
   for (const name of ["kind", "apiVersion"]) {
-    const found = isResource ? properties[name] : undefined;
-    if (found && found.type !== "string")
-      errors.push(invalid(`${path}.properties[${name}].type`, found.type ?? "", "must be string"));
+    const property = properties[name];
+    if (property && property.type !== "string")
+      errors.push(invalid(`${path}.properties[${name}].type`, property.type ?? "", "must be string"));
   }
-  if (properties.metadata)
-    validateMetadata(properties.metadata, isResource, level, `${path}.properties[metadata]`, errors);
-  if (embedded && !preservesUnknown && Object.keys(properties).length === 0)
+  if (properties.metadata) validateMetadata(properties.metadata, level, `${path}.properties[metadata]`, errors);
+}
+
+function validateEmbeddedProperties(schema: JSONSchemaProps, path: string, errors: FieldError[]): void {
+  const { properties = {} } = schema;
+  if (!preservesUnknownFields(schema) && Object.keys(properties).length === 0)
     errors.push(
       required(
         `${path}.properties`,
@@ -145,19 +180,13 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
 }
 
 /** Validates the schema of `metadata`. At the root, it may constrain only the name and generateName. */
-function validateMetadata(
-  schema: JSONSchemaProps,
-  isResource: boolean,
-  level: SchemaLevel,
-  path: string,
-  errors: FieldError[],
-): void {
-  if (isResource && schema.type !== "object") errors.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
+function validateMetadata(schema: JSONSchemaProps, level: SchemaLevel, path: string, errors: FieldError[]): void {
+  if (schema.type !== "object") errors.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
   if (level !== "root") return;
-  const onlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
-  const otherFields = presentFields(schema).filter(
-    (field) => !["type", "default"].includes(field) && !(field === "properties" && onlyNames),
-  );
+
+  const hasOnlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
+  const allowedFields = hasOnlyNames ? ["type", "default", "properties"] : ["type", "default"];
+  const otherFields = presentFields(schema).filter((field) => !allowedFields.includes(field));
   if (otherFields.length > 0 || schema.additionalProperties !== undefined)
     errors.push(
       forbidden(
@@ -185,24 +214,30 @@ const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
       KEPT_EMPTY.every((field) => schema[field] === undefined),
   );
 
-/**
- * Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. An `anyOf` that only says "integer or string" is exempt:
- * `skipAnyOf` skips the schema's own `anyOf`, and `skipFirstAnyOf` skips `allOf[0].anyOf`.
- */
+/** Exempts an `anyOf` that only says "integer or string" from validation. */
+interface AnyOfExemptions {
+  /** Skips the schema's own `anyOf`. */
+  readonly skipAnyOf?: boolean;
+  /** Skips `allOf[0].anyOf`. */
+  readonly skipFirstAnyOf?: boolean;
+}
+
+/** Validates `anyOf`, `allOf`, `oneOf`, `not` and `pattern`. */
 function validateValueValidation(
   schema: JSONSchemaProps,
-  skipAnyOf: boolean,
-  skipFirstAnyOf: boolean,
   path: string,
   errors: FieldError[],
+  { skipAnyOf, skipFirstAnyOf }: AnyOfExemptions = {},
 ): void {
   const { anyOf = [], allOf = [], oneOf = [], not, pattern = "" } = schema;
-  if (!skipAnyOf)
-    for (const [i, subschema] of anyOf.entries()) validateNested(subschema, false, `${path}.anyOf[${i}]`, errors);
+  if (!skipAnyOf) {
+    for (const [i, subschema] of anyOf.entries()) validateNested(subschema, `${path}.anyOf[${i}]`, errors);
+  }
   for (const [i, subschema] of allOf.entries())
-    validateNested(subschema, skipFirstAnyOf && i === 0, `${path}.allOf[${i}]`, errors);
-  for (const [i, subschema] of oneOf.entries()) validateNested(subschema, false, `${path}.oneOf[${i}]`, errors);
-  if (not) validateNested(not, false, `${path}.not`, errors);
+    validateNested(subschema, `${path}.allOf[${i}]`, errors, { skipAnyOf: skipFirstAnyOf && i === 0 });
+  for (const [i, subschema] of oneOf.entries()) validateNested(subschema, `${path}.oneOf[${i}]`, errors);
+  if (not) validateNested(not, `${path}.not`, errors);
+
   const error = pattern === "" ? undefined : regExpError(pattern);
   if (error)
     errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${error}`));
@@ -229,18 +264,22 @@ const STRUCTURE_FIELDS: readonly (readonly [keyof JSONSchemaProps, "empty" | "un
 ];
 
 /** Validates a schema below allOf, anyOf, oneOf or not, which may constrain values but not declare structure. */
-function validateNested(schema: JSONSchemaProps, skipAnyOf: boolean, path: string, errors: FieldError[]): void {
-  validateValueValidation(schema, skipAnyOf, false, path, errors);
+function validateNested(
+  schema: JSONSchemaProps,
+  path: string,
+  errors: FieldError[],
+  exemptions?: AnyOfExemptions,
+): void {
+  validateValueValidation(schema, path, errors, exemptions);
   const items = itemOf(schema);
-  if (items) validateNested(items, false, `${path}.items`, errors);
+  if (items) validateNested(items, `${path}.items`, errors);
   for (const [name, property] of Object.entries(schema.properties ?? {}))
-    validateNested(property, false, `${path}.properties[${name}]`, errors);
+    validateNested(property, `${path}.properties[${name}]`, errors);
+
   for (const [field, requiredState] of STRUCTURE_FIELDS) {
     const value = schema[field];
-    const isPresent =
-      requiredState === "undefined"
-        ? value !== undefined && value !== null && !(field === "additionalProperties" && value === false)
-        : isSet(value);
+    if (field === "additionalProperties" && value === false) continue;
+    const isPresent = requiredState === "undefined" ? value !== undefined && value !== null : isSet(value);
     if (isPresent) errors.push(forbidden(`${path}.${field}`, `must be ${requiredState} to be structural`));
   }
   if (schema.properties?.metadata)

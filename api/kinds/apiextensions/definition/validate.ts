@@ -43,23 +43,9 @@ const hasExtensions = (schema: JSONSchemaProps): boolean =>
  * paths such as `spec.validation`.
  */
 export function validateSpec(spec: DefinitionSpec, options: DefinitionValidationOptions): FieldError[] {
-  const { group, names, scope, shared, versions, conversion, preserveUnknownFields } = spec;
-  const errors: FieldError[] = [];
-  const groupErrors = isDNS1123Subdomain(group);
-  if (group === "") errors.push(required("spec.group"));
-  else if (groupErrors.length > 0) errors.push(invalid("spec.group", group, groupErrors.join(",")));
-  else if (!group.includes(".")) errors.push(invalid("spec.group", group, "should be a domain with at least one dot"));
-  if (scope === "") errors.push(required("spec.scope"));
-  else if (!SCOPES.includes(scope)) errors.push(notSupportedText("spec.scope", scope, SCOPES));
+  const { conversion, preserveUnknownFields } = spec;
+  const errors = [...validateGroup(spec.group), ...validateScope(spec.scope), ...validateSchemasExist(spec, options)];
 
-  if (!shared.schema?.openAPIV3Schema)
-    for (const [i, version] of versions.entries()) {
-      if (version.schema?.openAPIV3Schema) continue;
-      const fieldPath = `spec.versions[${i}].schema.openAPIV3Schema`;
-      if (options.requireSchema) errors.push(required(fieldPath));
-      else if (!preserveUnknownFields && version.served)
-        errors.push(required(fieldPath, "because otherwise all fields are pruned"));
-    }
   const schemas = schemasOf(spec);
   const hasForbiddenDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
   if (hasForbiddenDefaults)
@@ -68,86 +54,14 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
     options.requireStructural || !preserveUnknownFields || hasForbiddenDefaults || someSchema(schemas, hasExtensions);
   const structuralOptions = { ...options, requireStructural };
 
-  // The list is reversed so that the first version wins if two have the same name.
-  const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
-  const hasPerVersionSubresources = versions.some(({ subresources }) => subresources);
-  for (const [i, version] of versions.entries()) {
-    const itemPath = `spec.versions[${i}]`;
-    const messages = isDNS1035Label(version.name ?? "");
-    if (messages.length > 0) errors.push(invalid(`${itemPath}.name`, version.name ?? "", messages.join(",")));
-    errors.push(
-      ...deprecationWarningErrors(version).map((text) =>
-        invalid(`${itemPath}.deprecationWarning`, typed(version.deprecationWarning), text),
-      ),
-    );
-    const { status } = (hasPerVersionSubresources ? byName.get(version.name) : shared)?.subresources ?? {};
-    errors.push(
-      ...validateSchemaOf(
-        version.schema,
-        `${itemPath}.schema`,
-        status !== undefined,
-        structuralOptions,
-        options.unchangedVersions.has(version.name),
-      ),
-    );
-    errors.push(
-      ...validateSubresources(version.subresources, `${itemPath}.subresources`),
-      ...validateColumns(version, itemPath),
-    );
-    if (version.selectableFields?.length) {
-      if (version.schema?.openAPIV3Schema)
-        errors.push(...validateSelectable(version, version.schema.openAPIV3Schema, itemPath, version.name, options));
-      else
-        errors.push(
-          invalid(
-            `${itemPath}.selectableFields`,
-            "",
-            "may only be set when `version.schema.openAPIV3Schema` is not included",
-          ),
-        );
-    }
-  }
-
-  const rejectVersions = (text: string): number =>
-    errors.push(invalid("spec.versions", spec.hasVersions ? printVersions(versions) : null, text));
-  if (new Set(versions.map(({ name }) => name)).size < versions.length)
-    rejectVersions("must contain unique version names");
-  if (versions.filter(({ storage }) => storage).length !== 1)
-    rejectVersions("must have exactly one version marked as storage version");
-  const firstVersionName = versions[0]?.name ?? "";
-  const firstErrors = firstVersionName === "" ? [] : isDNS1035Label(firstVersionName);
-  if (firstErrors.length > 0) errors.push(invalid("spec.version", firstVersionName, firstErrors.join(",")));
-
-  for (const field of ["plural", "singular", "kind", "listKind"] as const)
-    if (!names[field]) errors.push(required(`spec.names.${field}`));
-  errors.push(...validateNames(names, "spec.names"));
-
-  const hasAnyStatusSubresource = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
-  errors.push(
-    ...validateSchemaOf(
-      shared.schema,
-      "spec.validation",
-      hasAnyStatusSubresource,
-      structuralOptions,
-      options.unchangedVersions.has(firstVersionName),
-    ),
-  );
-  errors.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
-  if (shared.selectableFields?.length) {
-    if (shared.schema)
-      errors.push(...validateSelectable(shared, shared.schema.openAPIV3Schema ?? {}, "spec", "", options));
-    else errors.push(invalid("spec.selectableFields", "", "may only be set when validations.schema is included"));
-  }
-  if (conversion && conversion.strategy !== "None" && preserveUnknownFields)
-    errors.push(
-      invalid(
-        "spec.conversion.strategy",
-        typed(conversion.strategy),
-        "must be None if spec.preserveUnknownFields is true",
-      ),
-    );
   return [
     ...errors,
+    ...validateEachVersion(spec, structuralOptions),
+    ...validateVersionList(spec),
+    ...validateRequiredNames(spec),
+    ...validateNames(spec.names, "spec.names"),
+    ...validateSharedFields(spec, structuralOptions),
+    ...validateConversionStrategy(spec),
     ...validateConversion(
       conversion,
       "spec.conversion",
@@ -157,24 +71,136 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   ];
 }
 
+function validateGroup(group: string): FieldError[] {
+  if (group === "") return [required("spec.group")];
+  const messages = isDNS1123Subdomain(group);
+  if (messages.length > 0) return [invalid("spec.group", group, messages.join(","))];
+  return group.includes(".") ? [] : [invalid("spec.group", group, "should be a domain with at least one dot")];
+}
+
+function validateScope(scope: string): FieldError[] {
+  if (scope === "") return [required("spec.scope")];
+  return SCOPES.includes(scope) ? [] : [notSupportedText("spec.scope", scope, SCOPES)];
+}
+
+function validateSchemasExist(
+  { shared, versions, preserveUnknownFields }: DefinitionSpec,
+  options: DefinitionValidationOptions,
+): FieldError[] {
+  if (shared.schema?.openAPIV3Schema) return [];
+  const errors: FieldError[] = [];
+  for (const [i, version] of versions.entries()) {
+    if (version.schema?.openAPIV3Schema) continue;
+    const fieldPath = `spec.versions[${i}].schema.openAPIV3Schema`;
+    if (options.requireSchema) errors.push(required(fieldPath));
+    else if (!preserveUnknownFields && version.served)
+      errors.push(required(fieldPath, "because otherwise all fields are pruned"));
+  }
+  return errors;
+}
+
+function validateEachVersion({ shared, versions }: DefinitionSpec, options: DefinitionValidationOptions): FieldError[] {
+  // The list is reversed so that the first version wins if two have the same name.
+  const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
+  const hasPerVersionSubresources = versions.some(({ subresources }) => subresources);
+  return versions.flatMap((version, i) => {
+    const path = `spec.versions[${i}]`;
+    const subresources = hasPerVersionSubresources ? byName.get(version.name)?.subresources : shared.subresources;
+    const hasStatus = subresources?.status !== undefined;
+    const isUnchanged = options.unchangedVersions.has(version.name);
+    return [
+      ...validateVersionName(version.name ?? "", `${path}.name`),
+      ...deprecationWarningErrors(version).map((text) =>
+        invalid(`${path}.deprecationWarning`, typed(version.deprecationWarning), text),
+      ),
+      ...validateSchemaOf(version.schema, `${path}.schema`, hasStatus, options, isUnchanged),
+      ...validateSubresources(version.subresources, `${path}.subresources`),
+      ...validateColumns(version, path),
+      ...validateVersionSelectableFields(version, path, options),
+    ];
+  });
+}
+
+function validateVersionName(name: string, path: string): FieldError[] {
+  const messages = isDNS1035Label(name);
+  return messages.length > 0 ? [invalid(path, name, messages.join(","))] : [];
+}
+
+const firstVersionNameOf = ({ versions }: DefinitionSpec): string => versions[0]?.name ?? "";
+
+/** Validates the versions as a whole. The first version's name is also validated as `spec.version`. */
+function validateVersionList(spec: DefinitionSpec): FieldError[] {
+  const { versions } = spec;
+  const errors: FieldError[] = [];
+  const listError = (text: string): FieldError =>
+    invalid("spec.versions", spec.hasVersions ? printVersions(versions) : null, text);
+  if (new Set(versions.map(({ name }) => name)).size < versions.length)
+    errors.push(listError("must contain unique version names"));
+  if (versions.filter(({ storage }) => storage).length !== 1)
+    errors.push(listError("must have exactly one version marked as storage version"));
+
+  const firstName = firstVersionNameOf(spec);
+  if (firstName !== "") errors.push(...validateVersionName(firstName, "spec.version"));
+  return errors;
+}
+
+const REQUIRED_NAMES = ["plural", "singular", "kind", "listKind"] as const;
+
+const validateRequiredNames = ({ names }: DefinitionSpec): FieldError[] =>
+  REQUIRED_NAMES.filter((field) => !names[field]).map((field) => required(`spec.names.${field}`));
+
+function validateSharedFields(spec: DefinitionSpec, options: DefinitionValidationOptions): FieldError[] {
+  const { shared, versions } = spec;
+  const hasAnyStatusSubresource = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
+  const isUnchanged = options.unchangedVersions.has(firstVersionNameOf(spec));
+  return [
+    ...validateSchemaOf(shared.schema, "spec.validation", hasAnyStatusSubresource, options, isUnchanged),
+    ...validateSubresources(shared.subresources, "spec.subresources"),
+    ...validateColumns(shared, "spec"),
+    ...validateSharedSelectableFields(shared, options),
+  ];
+}
+
+function validateConversionStrategy({ conversion, preserveUnknownFields }: DefinitionSpec): FieldError[] {
+  if (!preserveUnknownFields || !conversion || conversion.strategy === "None") return [];
+  return [
+    invalid(
+      "spec.conversion.strategy",
+      typed(conversion.strategy),
+      "must be None if spec.preserveUnknownFields is true",
+    ),
+  ];
+}
+
 const validateColumns = ({ additionalPrinterColumns }: PerVersion, path: string): FieldError[] =>
   (additionalPrinterColumns ?? []).flatMap((column, i) =>
     validateColumn(column, `${path}.additionalPrinterColumns[${i}]`),
   );
 
-const validateSelectable = (
-  { selectableFields }: PerVersion,
-  schema: JSONSchemaProps,
-  path: string,
-  version: string,
-  { versionsOverSelectableLimit }: DefinitionValidationOptions,
-): FieldError[] =>
-  validateSelectableFields(
-    selectableFields ?? [],
-    schema,
-    `${path}.selectableFields`,
-    versionsOverSelectableLimit.has(version),
-  );
+function validateVersionSelectableFields(
+  { name, schema, selectableFields }: DefinitionSpec["versions"][number],
+  versionPath: string,
+  options: DefinitionValidationOptions,
+): FieldError[] {
+  if (!selectableFields?.length) return [];
+  const path = `${versionPath}.selectableFields`;
+  if (!schema?.openAPIV3Schema)
+    return [invalid(path, "", "may only be set when `version.schema.openAPIV3Schema` is not included")];
+  const mayExceedLimit = options.versionsOverSelectableLimit.has(name);
+  return validateSelectableFields(selectableFields, schema.openAPIV3Schema, path, mayExceedLimit);
+}
+
+function validateSharedSelectableFields(
+  { schema, selectableFields }: PerVersion,
+  options: DefinitionValidationOptions,
+): FieldError[] {
+  if (!selectableFields?.length) return [];
+  const path = "spec.selectableFields";
+  if (!schema) return [invalid(path, "", "may only be set when validations.schema is included")];
+  // The empty version name stands for the shared fields.
+  const mayExceedLimit = options.versionsOverSelectableLimit.has("");
+  return validateSelectableFields(selectableFields, schema.openAPIV3Schema ?? {}, path, mayExceedLimit);
+}
 
 function deprecationWarningErrors({
   deprecated,
@@ -184,6 +210,7 @@ function deprecationWarningErrors({
   if (!deprecated) return ["can only be set for deprecated versions"];
   const result = byteLength(text) > 256 ? ["must be <= 256 characters long"] : [];
   if (text === "") result.push("must not be an empty string");
+  // Letters, marks, numbers, punctuation, symbols and the space are printable.
   const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
   if (unprintable)
     result.push(
@@ -231,30 +258,29 @@ function validateSchemaOf(
  * its CEL rules, and stops at the first of these stages that fails.
  */
 function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: SchemaValidationOptions): FieldError[] {
-  const out = options.status ? validateRootWithStatus(schema, schemaPath) : [];
-  if (schema.nullable) out.push(forbidden(`${schemaPath}.nullable`, "nullable cannot be true at the root"));
+  const rootErrors = options.status ? validateRootWithStatus(schema, schemaPath) : [];
+  if (schema.nullable) rootErrors.push(forbidden(`${schemaPath}.nullable`, "nullable cannot be true at the root"));
   const nodeErrors = validateSchema(schema, schemaPath, options);
-  const unsupportedFieldError = options.requireStructural ? findUnsupportedField(schema) : undefined;
-  if (!options.requireStructural || unsupportedFieldError !== undefined) {
-    out.push(...nodeErrors);
-    return out.length === 0 && unsupportedFieldError !== undefined
-      ? [invalid(schemaPath, "", unsupportedFieldError)]
-      : out;
-  }
-  const errors = structuralErrors(schema, schemaPath);
-  if (errors.length > 0) return [...out, ...errors, ...nodeErrors];
+  const basicErrors = [...rootErrors, ...nodeErrors];
+  if (!options.requireStructural) return basicErrors;
+
+  const unsupportedFieldError = findUnsupportedField(schema);
+  if (unsupportedFieldError !== undefined)
+    return basicErrors.length > 0 ? basicErrors : [invalid(schemaPath, "", unsupportedFieldError)];
+
+  const structureErrors = structuralErrors(schema, schemaPath);
+  if (structureErrors.length > 0) return [...rootErrors, ...structureErrors, ...nodeErrors];
+
   const structural = toStructural(schema);
-  errors.push(...validateDefaults(structural, schemaPath, options.requirePrunedDefaults));
-  // CEL rules are checked only if the structure and the defaults are valid.
-  const celErrors =
-    errors.length === 0
-      ? ruleErrors(structural, schemaPath, {
-          findings: nodeErrors,
-          anyCost: options.unchanged,
-          hasNameLengthLimit: options.hasNameLengthLimit,
-        })
-      : [];
-  return [...out, ...errors, ...nodeErrors, ...celErrors];
+  const defaultErrors = validateDefaults(structural, schemaPath, options.requirePrunedDefaults);
+  if (defaultErrors.length > 0) return [...rootErrors, ...defaultErrors, ...nodeErrors];
+
+  const celErrors = ruleErrors(structural, schemaPath, {
+    findings: nodeErrors,
+    anyCost: options.unchanged,
+    hasNameLengthLimit: options.hasNameLengthLimit,
+  });
+  return [...rootErrors, ...nodeErrors, ...celErrors];
 }
 
 /**

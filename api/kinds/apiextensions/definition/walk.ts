@@ -13,6 +13,7 @@ export function isPlain(schema: JSONSchemaProps): boolean {
 
 type SchemaPredicate = (schema: JSONSchemaProps) => boolean;
 
+// The fields that hold nested schemas: a list of them, a map of them, or a single one.
 const LISTS = ["allOf", "anyOf", "oneOf"] as const;
 const MAPS = ["properties", "patternProperties", "definitions", "dependencies"] as const;
 const SINGLE = ["not", "additionalProperties", "additionalItems"] as const;
@@ -24,10 +25,16 @@ const SINGLE = ["not", "additionalProperties", "additionalItems"] as const;
 function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
   if (test(schema)) return true;
   if (isPlain(schema)) return false;
+
   const { items } = schema;
-  if (Array.isArray(items) ? items.some((subschema) => hasSchema(subschema, test)) : items && hasSchema(items, test))
-    return true;
-  for (const field of LISTS) if (schema[field]?.some((subschema) => hasSchema(subschema, test))) return true;
+  const isInItems = Array.isArray(items)
+    ? items.some((subschema) => hasSchema(subschema, test))
+    : items && hasSchema(items, test);
+  if (isInItems) return true;
+
+  for (const field of LISTS) {
+    if (schema[field]?.some((subschema) => hasSchema(subschema, test))) return true;
+  }
   for (const field of SINGLE) {
     const child = schema[field];
     if (typeof child === "object" && child !== null && hasSchema(child, test)) return true;
@@ -36,6 +43,7 @@ function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
     const map = schema[field];
     for (const name in map) {
       const child = map[name];
+      // An entry of `dependencies` can be a list of property names instead of a schema.
       if (child && !Array.isArray(child) && hasSchema(child, test)) return true;
     }
   }

@@ -2,11 +2,11 @@ import { cloneJson, setOwnProperty } from "../../../machinery/exact.js";
 import { memoizePerSchema } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 import { hasDefault } from "./prune.js";
-import { has, isMap } from "./values.js";
+import { has, isMap, type JsonMap } from "./values.js";
 
 /** A cached summary of the defaults in a schema node. */
 interface DefaultingPlan {
-  /** Defaults of this node's properties. */
+  /** The name and schema of each of this node's properties that has a default. */
   readonly propertyDefaults: readonly (readonly [string, Structural])[];
   /** Whether a node below has defaults. */
   readonly hasNestedDefaults: boolean;
@@ -36,24 +36,38 @@ export function applyDefaults(value: unknown, schema: Structural | undefined): v
   const plan = planOf(schema);
   if (!plan.hasNestedDefaults) return;
   const { properties, additional, items } = schema;
+
   if (Array.isArray(value)) {
     if (!items) return;
-    for (let i = 0; i < value.length; i++) {
-      if (isNonNullableNull(value[i], items)) value[i] = defaultOf(items);
-      applyDefaults(value[i], items);
-    }
+    defaultListItems(value, items);
+    for (const item of value) applyDefaults(item, items);
     return;
   }
+
   if (!isMap(value)) return;
-  for (const [name, property] of plan.propertyDefaults)
+  const additionalSchema = typeof additional === "object" ? additional : undefined;
+  defaultProperties(value, plan);
+  defaultAdditionalProperties(value, schema);
+  for (const key in value) applyDefaults(value[key], properties.get(key) ?? additionalSchema);
+}
+
+function defaultListItems(list: unknown[], itemSchema: Structural): void {
+  for (let i = 0; i < list.length; i++) {
+    if (isNonNullableNull(list[i], itemSchema)) list[i] = defaultOf(itemSchema);
+  }
+}
+
+function defaultProperties(value: JsonMap, plan: DefaultingPlan): void {
+  for (const [name, property] of plan.propertyDefaults) {
     if (!has(value, name) || isNonNullableNull(value[name], property)) setOwnProperty(value, name, defaultOf(property));
+  }
+}
+
+function defaultAdditionalProperties(value: JsonMap, { properties, additional }: Structural): void {
+  if (typeof additional !== "object") return;
   for (const key in value) {
-    const property = properties.get(key);
-    if (property) applyDefaults(value[key], property);
-    else if (typeof additional === "object") {
-      if (isNonNullableNull(value[key], additional)) setOwnProperty(value, key, defaultOf(additional));
-      applyDefaults(value[key], additional);
-    }
+    if (isNonNullableNull(value[key], additional) && !properties.has(key))
+      setOwnProperty(value, key, defaultOf(additional));
   }
 }
 

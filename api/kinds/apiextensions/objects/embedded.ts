@@ -54,6 +54,27 @@ class EmbeddedFieldError extends Error {
   }
 }
 
+const TYPE_FIELDS = ["apiVersion", "kind"] as const;
+
+/** Normalizes one resource's metadata, and returns its strict decoding errors. Throws EmbeddedFieldError. */
+function coerceResource(resource: JsonMap, path: string, read: ReadMetadata): readonly string[] {
+  for (const key of TYPE_FIELDS) {
+    if (has(resource, key) && typeof resource[key] !== "string")
+      throw new EmbeddedFieldError(invalid(childPath(path, key), printValue(resource[key]), "must be a string"));
+  }
+  if (!has(resource, "metadata")) return [];
+
+  const fieldPath = childPath(path, "metadata");
+  try {
+    const { metadata, strictErrors } = read(resource.metadata, fieldPath);
+    const { creationTimestamp, ...withoutTimestamp } = metadata;
+    resource.metadata = creationTimestamp ? metadata : withoutTimestamp;
+    return strictErrors;
+  } catch (error) {
+    throw new EmbeddedFieldError(invalid(fieldPath, printValue(resource.metadata), expectedMessage(error)));
+  }
+}
+
 /**
  * Normalizes the metadata of embedded resources, in place. Returns strict decoding errors, and a `fault` if decoding
  * failed.
@@ -66,19 +87,7 @@ export function coerceEmbedded(
   const strictErrors: string[] = [];
   try {
     visitEmbedded(object, schema, "", (resource, path) => {
-      for (const key of ["apiVersion", "kind"] as const)
-        if (has(resource, key) && typeof resource[key] !== "string")
-          throw new EmbeddedFieldError(invalid(childPath(path, key), printValue(resource[key]), "must be a string"));
-      if (!has(resource, "metadata")) return;
-      const fieldPath = childPath(path, "metadata");
-      try {
-        const { metadata, strictErrors: errors } = read(resource.metadata, fieldPath);
-        const { creationTimestamp, ...rest } = metadata;
-        resource.metadata = creationTimestamp ? metadata : rest;
-        for (const error of errors) strictErrors.push(error);
-      } catch (error) {
-        throw new EmbeddedFieldError(invalid(fieldPath, printValue(resource.metadata), expectedMessage(error)));
-      }
+      for (const error of coerceResource(resource, path, read)) strictErrors.push(error);
     });
   } catch (error) {
     if (!(error instanceof EmbeddedFieldError)) throw error;
@@ -87,44 +96,42 @@ export function coerceEmbedded(
   return { strictErrors: strictErrors.sort() };
 }
 
-/**
- * Validates the required fields of every embedded resource. Also checks the field types of the metadata, because a resource from a schema default has bypassed the decoder.
- */
+/** Validates the value of `apiVersion` or `kind`, if there is one. */
+function validateTypeField(key: "apiVersion" | "kind", value: unknown, path: string): FieldError[] {
+  if (value === undefined) return [];
+  if (typeof value !== "string") return [invalid(path, printValue(value), "must be a string")];
+  if (value === "") return [invalid(path, value, "must not be empty")];
+  if (key === "apiVersion")
+    return value.split("/").length > 2 ? [invalid(path, value, `unexpected GroupVersion string: ${value}`)] : [];
+
+  const messages = isDNS1035Label(value.toLowerCase());
+  if (messages.length === 0) return [];
+  return [invalid(path, value, `may have mixed case, but should otherwise match: ${messages.join(",")}`)];
+}
+
+function validateEmbeddedMetadata(value: unknown, path: string): FieldError[] {
+  // Check the field types first, because a resource from a schema default has bypassed the decoder.
+  const typeError = validateMetadataTypes(value);
+  if (typeError !== undefined) return [invalid(path, printValue(value), typeError)];
+  if (value === null) return [];
+
+  const metadata = value as ObjectMeta;
+  // An embedded resource needs no name, but `validateObjectMeta` requires one.
+  const withName = { ...metadata, name: metadata.name || "fakename" };
+  const isNamespaced = Boolean(metadata.namespace);
+  return validateObjectMeta(withName, isNamespaced, nameIsPathSegment, path);
+}
+
+/** Validates the apiVersion, kind and metadata of every embedded resource. */
 export function validateEmbedded(object: JsonMap, schema: Structural | undefined): FieldError[] {
   const errors: FieldError[] = [];
   visitEmbedded(object, schema, "", (resource, path) => {
-    for (const key of ["apiVersion", "kind"]) if (!has(resource, key)) errors.push(required(childPath(path, key)));
-    for (const key of ["apiVersion", "kind"] as const) {
-      const value = resource[key];
-      if (value === undefined) continue;
-      const fieldPath = childPath(path, key);
-      if (typeof value !== "string") errors.push(invalid(fieldPath, printValue(value), "must be a string"));
-      else if (value === "") errors.push(invalid(fieldPath, value, "must not be empty"));
-      else if (key === "apiVersion") {
-        if (value.split("/").length > 2)
-          errors.push(invalid(fieldPath, value, `unexpected GroupVersion string: ${value}`));
-      } else {
-        const messages = isDNS1035Label(value.toLowerCase());
-        if (messages.length > 0)
-          errors.push(
-            invalid(fieldPath, value, `may have mixed case, but should otherwise match: ${messages.join(",")}`),
-          );
-      }
+    for (const key of TYPE_FIELDS) {
+      if (!has(resource, key)) errors.push(required(childPath(path, key)));
     }
+    for (const key of TYPE_FIELDS) errors.push(...validateTypeField(key, resource[key], childPath(path, key)));
     if (!has(resource, "metadata")) return;
-    const error = validateMetadataTypes(resource.metadata);
-    if (error !== undefined) errors.push(invalid(childPath(path, "metadata"), printValue(resource.metadata), error));
-    if (error !== undefined || resource.metadata === null) return;
-    const metadata = resource.metadata as ObjectMeta;
-    errors.push(
-      ...validateObjectMeta(
-        // An embedded resource needs no name, but `validateObjectMeta` requires one.
-        { ...metadata, name: metadata.name || "fakename" },
-        Boolean(metadata.namespace),
-        nameIsPathSegment,
-        childPath(path, "metadata"),
-      ),
-    );
+    for (const error of validateEmbeddedMetadata(resource.metadata, childPath(path, "metadata"))) errors.push(error);
   });
   return errors;
 }

@@ -39,48 +39,84 @@ const chainSteps =
 /** The characters that end a field name, unless a backslash escapes them. */
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
+/** Matches a number, or else the text up to the next terminator. */
+const BARE_WORD = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/;
+
+/** The steps for the beginning of a path, and the text that follows them. */
+interface ParsedJsonPathSegment {
+  readonly steps: readonly JsonPathStep[];
+  readonly rest: string;
+}
+
 /** Parses a path whose syntax has already been validated. */
 function parseSteps(text: string): JsonPathStep[] {
   const steps: JsonPathStep[] = [];
   let rest = text;
-  const consumeField = (from: number): void => {
-    let end = from;
-    while (end < rest.length && !TERMINATOR.test(rest[end])) end += rest[end] === "\\" ? 2 : 1;
-    const name = rest.slice(from, end);
-    steps.push(name === "*" ? wildcard : memberStep(name.replaceAll("\\", "")));
-    rest = rest.slice(end);
-  };
   while (rest && rest[0] !== "}") {
-    const char = rest[0];
-    if (rest.startsWith("[?(")) {
-      const end = filterEnd(rest);
-      steps.push(parseFilter(rest.slice("[?(".length, end)));
-      rest = rest.slice(end + ")]".length);
-    } else if (rest.startsWith("..")) {
-      steps.push(descend);
-      rest = rest.slice(2);
-      if (/^[\p{L}\p{Nd}_]/u.test(rest)) consumeField(0);
-    } else if (char === " " || char === "@" || char === "$") rest = rest.slice(1);
-    else if (char === "[") {
-      const end = rest.indexOf("]");
-      steps.push(...parseSubscript(rest.slice(1, end)));
-      rest = rest.slice(end + 1);
-    } else if (char === '"' || char === "'") {
-      let end = 1;
-      while (rest[end] !== char || rest[end - 1] === "\\") end++;
-      steps.push(constantStep(unquoted(rest.slice(1, end))));
-      rest = rest.slice(end + 1);
-    } else if (char === ".") consumeField(1);
-    else {
-      // A bare word: a number, a boolean or a template keyword.
-      const word = /^(?:[+-]?[\d.]+|[^ \t\r\n.,[\]$@{}]+)/.exec(rest)?.[0] ?? char;
-      if (/^[+-]?[\d.]/.test(word)) steps.push(constantStep(Number(word)));
-      else if (word === "true" || word === "false") steps.push(constantStep(word === "true"));
-      else steps.push(alwaysFail);
-      rest = rest.slice(word.length);
-    }
+    const segment = parseSegment(rest);
+    for (const step of segment.steps) steps.push(step);
+    rest = segment.rest;
   }
   return steps;
+}
+
+function parseSegment(text: string): ParsedJsonPathSegment {
+  if (text.startsWith("[?(")) {
+    const end = filterEnd(text);
+    return { steps: [parseFilter(text.slice("[?(".length, end))], rest: text.slice(end + ")]".length) };
+  }
+  if (text.startsWith("..")) return parseDescent(text.slice("..".length));
+
+  switch (text[0]) {
+    case " ":
+    case "@":
+    case "$":
+      return { steps: [], rest: text.slice(1) };
+    case "[": {
+      const end = text.indexOf("]");
+      return { steps: parseSubscript(text.slice(1, end)), rest: text.slice(end + 1) };
+    }
+    case '"':
+    case "'":
+      return parseQuotedString(text);
+    case ".":
+      return parseFieldName(text.slice(1));
+    default: {
+      const word = BARE_WORD.exec(text)?.[0] ?? text[0];
+      return { steps: [bareWordStep(word)], rest: text.slice(word.length) };
+    }
+  }
+}
+
+/** Parses the text after `..`, where a field name may follow without another dot. */
+function parseDescent(text: string): ParsedJsonPathSegment {
+  const startsWithName = /^[\p{L}\p{Nd}_]/u.test(text);
+  if (!startsWithName) return { steps: [descend], rest: text };
+  const { steps, rest } = parseFieldName(text);
+  return { steps: [descend, ...steps], rest };
+}
+
+function parseFieldName(text: string): ParsedJsonPathSegment {
+  let end = 0;
+  while (end < text.length && !TERMINATOR.test(text[end])) end += text[end] === "\\" ? 2 : 1;
+  const name = text.slice(0, end);
+  const step = name === "*" ? wildcard : memberStep(name.replaceAll("\\", ""));
+  return { steps: [step], rest: text.slice(end) };
+}
+
+function parseQuotedString(text: string): ParsedJsonPathSegment {
+  const quote = text[0];
+  let end = 1;
+  while (text[end] !== quote || text[end - 1] === "\\") end++;
+  return { steps: [constantStep(unquoted(text.slice(1, end)))], rest: text.slice(end + 1) };
+}
+
+/** Returns the step for a number, a boolean or a template keyword. */
+function bareWordStep(word: string): JsonPathStep {
+  const isNumber = /^[+-]?[\d.]/.test(word);
+  if (isNumber) return constantStep(Number(word));
+  if (word === "true" || word === "false") return constantStep(word === "true");
+  return alwaysFail;
 }
 
 const unquoted = (text: string): string =>
@@ -103,11 +139,9 @@ const memberStep =
 
 const childValues = (value: unknown): unknown[] => {
   if (Array.isArray(value)) return value;
-  return isMap(value)
-    ? Object.keys(value)
-        .sort()
-        .map((key) => value[key])
-    : [];
+  if (!isMap(value)) return [];
+  const keys = Object.keys(value).sort();
+  return keys.map((key) => value[key]);
 };
 
 const wildcard: JsonPathStep = (values) => values.flatMap(childValues);
@@ -130,40 +164,44 @@ function parseSubscript(text: string): JsonPathStep[] {
   }
   const key = /^'([^']*)'$/.exec(text);
   if (key) return parseSteps(`.${key[1]}`);
-  // `to` and `stride` are captured with their leading colon.
-  const [, from = "", to, stride] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text === "*" ? ":" : text) ?? [];
-  const parseBound = (part: string | undefined): number | undefined =>
-    part === undefined || part === ":" ? undefined : Number(part.slice(1));
-  const start = from === "" ? undefined : Number(from);
-  const isIndex = to === undefined;
-  const end = isIndex ? (start ?? 0) + 1 : parseBound(to);
-  return [sliceStep(start, end, isIndex, parseBound(stride))];
+  const slice = parseSlice(text === "*" ? ":" : text);
+  return [(values) => values.flatMap((value) => selectSlice(value, slice))];
 }
 
-/** Selects a slice of a list. `single` is true for an index rather than a range. */
-const sliceStep =
-  (from: number | undefined, to: number | undefined, single: boolean, stride: number | undefined): JsonPathStep =>
-  (values) =>
-    values.flatMap((value) => {
-      if (value === null || value === undefined) return [];
-      if (!Array.isArray(value)) throw new JsonPathMismatch();
-      const { length } = value;
-      const start = (from ?? 0) < 0 ? (from as number) + length : (from ?? 0);
-      let end = to ?? length;
-      // Negative bounds count from the end. The index -1 arrives here as the range -1:0.
-      if (end < 0 || (to === 0 && single)) end += length;
-      if (start === end) return [];
-      if (
-        start < 0 ||
-        start >= length ||
-        end < 0 ||
-        end > length ||
-        start > end ||
-        (stride !== undefined && stride <= 0)
-      )
-        throw new JsonPathMismatch();
-      return value.slice(start, end).filter((_, i) => i % (stride ?? 1) === 0);
-    });
+interface JsonPathSlice {
+  readonly from: number;
+  /** The exclusive end. Default: the end of the list. */
+  readonly to: number | undefined;
+  readonly stride: number;
+  /** Whether the subscript was a single index rather than a range. */
+  readonly isIndex: boolean;
+}
+
+function parseSlice(text: string): JsonPathSlice {
+  // `toText` and `strideText` are captured with their leading colon.
+  const [, fromText = "", toText, strideText] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text) ?? [];
+  const parseBound = (part: string | undefined): number | undefined =>
+    part === undefined || part === ":" ? undefined : Number(part.slice(1));
+  const from = fromText === "" ? 0 : Number(fromText);
+  const isIndex = toText === undefined;
+  return { from, to: isIndex ? from + 1 : parseBound(toText), stride: parseBound(strideText) ?? 1, isIndex };
+}
+
+function selectSlice(value: unknown, { from, to, stride, isIndex }: JsonPathSlice): unknown[] {
+  if (value === null || value === undefined) return [];
+  if (!Array.isArray(value)) throw new JsonPathMismatch();
+
+  // Negative bounds count from the end. The index -1 arrives here as the range -1:0.
+  const { length } = value;
+  const start = from < 0 ? from + length : from;
+  let end = to ?? length;
+  if (end < 0 || (to === 0 && isIndex)) end += length;
+  if (start === end) return [];
+
+  const isOutOfBounds = start < 0 || start >= length || end < 0 || end > length;
+  if (isOutOfBounds || start > end || stride <= 0) throw new JsonPathMismatch();
+  return value.slice(start, end).filter((_, i) => i % stride === 0);
+}
 
 /** Returns the index of the `)` that closes a `[?(` filter. Parentheses inside quotes are skipped. */
 function filterEnd(text: string): number {
@@ -197,8 +235,10 @@ function parseFilter(text: string): JsonPathStep {
     });
 }
 
-const scalarKind = (value: unknown): string =>
-  typeof value === "number" || typeof value === "bigint" ? (isInt(value) ? "int" : "float") : typeof value;
+function scalarKind(value: unknown): string {
+  if (typeof value !== "number" && typeof value !== "bigint") return typeof value;
+  return isInt(value) ? "int" : "float";
+}
 
 /**
  * Applies a filter's comparison operator. Throws JsonPathMismatch unless both values are scalars of the same type.
@@ -207,6 +247,7 @@ const scalarKind = (value: unknown): string =>
 function compare(left: unknown, operator: string, right: unknown): boolean {
   const kind = scalarKind(left);
   if (kind !== scalarKind(right) || kind === "object" || kind === "undefined") throw new JsonPathMismatch();
+  // The casts only satisfy TypeScript. Numbers are still compared as numbers.
   const a = left as string;
   const b = right as string;
   if (operator === "==") return a === b;

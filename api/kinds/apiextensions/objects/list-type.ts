@@ -19,22 +19,32 @@ export function validateListTypes(value: unknown, schema: Structural | undefined
 }
 
 function validateValue(value: unknown, schema: Structural, path: string, errors: FieldError[]): void {
-  if (typeof value !== "object" || value === null || errors.length >= MAX_FIELD_ERRORS || !hasUniqueLists(schema))
-    return;
+  if (typeof value !== "object" || value === null) return;
+  if (errors.length >= MAX_FIELD_ERRORS || !hasUniqueLists(schema)) return;
+
   if (Array.isArray(value)) {
-    const type = listType(schema);
-    if (type === "set")
-      for (const i of duplicateIndexes(value)) errors.push(duplicate(`${path}[${i}]`, printValue(value[i])));
-    else if (type === "map") validateMapList(value, schema.props["x-kubernetes-list-map-keys"] ?? [], path, errors);
-    const { items } = schema;
-    if (items) for (const [i, item] of value.entries()) validateValue(item, items, `${path}[${i}]`, errors);
-  } else if (isMap(value)) {
-    for (const key in value) {
-      const property = schema.properties.get(key);
-      if (property) validateValue(value[key], property, path ? `${path}.${key}` : key, errors);
-      if (typeof schema.additional === "object")
-        validateValue(value[key], schema.additional, `${path}[${key}]`, errors);
-    }
+    validateUniqueItems(value, schema, path, errors);
+    if (!schema.items) return;
+    for (const [i, item] of value.entries()) validateValue(item, schema.items, `${path}[${i}]`, errors);
+    return;
+  }
+
+  if (!isMap(value)) return;
+  for (const key in value) {
+    const property = schema.properties.get(key);
+    if (property) validateValue(value[key], property, propertyPath(path, key), errors);
+    if (typeof schema.additional === "object") validateValue(value[key], schema.additional, `${path}[${key}]`, errors);
+  }
+}
+
+const propertyPath = (path: string, key: string): string => (path ? `${path}.${key}` : key);
+
+function validateUniqueItems(items: readonly unknown[], schema: Structural, path: string, errors: FieldError[]): void {
+  const type = listType(schema);
+  if (type === "set") {
+    for (const i of duplicateIndexes(items)) errors.push(duplicate(`${path}[${i}]`, printValue(items[i])));
+  } else if (type === "map") {
+    validateMapList(items, schema.props["x-kubernetes-list-map-keys"] ?? [], path, errors);
   }
 }
 
@@ -46,12 +56,31 @@ function duplicateIndexes(values: readonly unknown[]): number[] {
   for (let i = 0; i < values.length && found.length < MAX_FIELD_ERRORS; i++) {
     const value = values[i];
     const isScalar = typeof value !== "object" || value === null;
-    const [seen, key] = isScalar ? [countsByScalar, value] : [countsByJson, canonicalJson(value)];
-    const earlierOccurrences = seen.get(key) ?? 0;
-    seen.set(key, earlierOccurrences + 1);
+    const counts = isScalar ? countsByScalar : countsByJson;
+    const key = isScalar ? value : canonicalJson(value);
+    const earlierOccurrences = counts.get(key) ?? 0;
+    counts.set(key, earlierOccurrences + 1);
     if (earlierOccurrences === 1) found.push(i);
   }
   return found;
+}
+
+/** Returns an object with only the item's key fields. */
+function pickKeyFields(item: unknown, keys: readonly string[]): JsonMap {
+  const keyFields: JsonMap = {};
+  for (const key of keys) {
+    if (isMap(item) && has(item, key)) setOwnProperty(keyFields, key, item[key]);
+  }
+  return keyFields;
+}
+
+/** Returns the value that identifies an item in a list of type `map`. */
+function identityOf(item: unknown, keys: readonly string[]): unknown {
+  if (keys.length > 1) return pickKeyFields(item, keys);
+  // Most lists have a single key field. Its value can then identify an item directly, which avoids building and
+  // serializing an object.
+  const key = keys[0] ?? "";
+  return isMap(item) && has(item, key) ? item[key] : undefined;
 }
 
 function validateMapList(items: readonly unknown[], keys: readonly string[], path: string, errors: FieldError[]): void {
@@ -66,20 +95,8 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
     );
     return;
   }
-  const keysOf = (item: unknown): JsonMap => {
-    const result: JsonMap = {};
-    for (const key of keys)
-      if (item !== null && has(item as JsonMap, key)) setOwnProperty(result, key, (item as JsonMap)[key]);
-    return result;
-  };
-  const [firstKey = "", ...otherKeys] = keys;
-  // Most lists have a single key field. Its value can then identify an item directly, which avoids building and
-  // serializing an object.
-  const identities =
-    otherKeys.length > 0
-      ? items.map(keysOf)
-      : items.map((item) =>
-          item === null || !has(item as JsonMap, firstKey) ? undefined : (item as JsonMap)[firstKey],
-        );
-  for (const i of duplicateIndexes(identities)) errors.push(duplicate(`${path}[${i}]`, printValue(keysOf(items[i]))));
+
+  const identities = items.map((item) => identityOf(item, keys));
+  for (const i of duplicateIndexes(identities))
+    errors.push(duplicate(`${path}[${i}]`, printValue(pickKeyFields(items[i], keys))));
 }

@@ -20,22 +20,33 @@ const TEXTS: ReadonlySet<string> = new Set([
   "deletionTimestamp",
 ]);
 
+const fieldTypeError = (value: unknown, field: string, goType: string): string =>
+  `json: cannot unmarshal ${jsonKind(value)} into Go struct field ObjectMeta.${field} of type ${goType}`;
+
+function validateStringMap(field: string, value: unknown): string | undefined {
+  if (!isMap(value)) return fieldTypeError(value, field, "map[string]string");
+  for (const entry of Object.values(value)) {
+    if (typeof entry !== "string") return fieldTypeError(entry, field, "string");
+  }
+  return undefined;
+}
+
+function validateFieldType(field: string, value: unknown): string | undefined {
+  if (value === null || value === undefined) return undefined;
+  if (field === "labels" || field === "annotations") return validateStringMap(field, value);
+  if (LISTS.has(field) && !Array.isArray(value)) return fieldTypeError(value, field, "[]string");
+  if (NUMBERS.has(field) && typeof value !== "number") return fieldTypeError(value, field, "int64");
+  if (TEXTS.has(field) && typeof value !== "string") return fieldTypeError(value, field, "string");
+  return undefined;
+}
+
 /** Returns Go's unmarshal error if a metadata field has the wrong type. */
 export function validateMetadataTypes(metadata: unknown): string | undefined {
-  const typeError = (value: unknown, field: string, type: string): string =>
-    `json: cannot unmarshal ${jsonKind(value)} into Go ${field ? `struct field ObjectMeta.${field}` : "value"} of type ${type}`;
   if (metadata === null) return undefined;
-  if (!isMap(metadata)) return typeError(metadata, "", "v1.ObjectMeta");
+  if (!isMap(metadata)) return `json: cannot unmarshal ${jsonKind(metadata)} into Go value of type v1.ObjectMeta`;
   for (const [field, value] of Object.entries(metadata)) {
-    if (value === null || value === undefined) continue;
-    if (field === "labels" || field === "annotations") {
-      if (!isMap(value)) return typeError(value, field, "map[string]string");
-      for (const text of Object.values(value)) if (typeof text !== "string") return typeError(text, field, "string");
-    } else if (LISTS.has(field)) {
-      if (!Array.isArray(value)) return typeError(value, field, "[]string");
-    } else if (NUMBERS.has(field)) {
-      if (typeof value !== "number") return typeError(value, field, "int64");
-    } else if (TEXTS.has(field) && typeof value !== "string") return typeError(value, field, "string");
+    const error = validateFieldType(field, value);
+    if (error !== undefined) return error;
   }
   return undefined;
 }

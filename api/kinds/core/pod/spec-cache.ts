@@ -26,30 +26,38 @@ interface CachedSpec {
 function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
   const { containers, volumes, resourceClaims } = spec;
   const parts = (containers?.length ?? 0) + (volumes?.length ?? 0);
-  if (metadata.annotations || resourceClaims || parts > MAX_PARTS || volumes?.some((volume) => volume.ephemeral))
-    return undefined;
+  if (parts > MAX_PARTS || metadata.annotations) return undefined;
+  if (resourceClaims || volumes?.some((volume) => volume.ephemeral)) return undefined;
   return { spec, tokenVolumeName: volumes?.find(({ name }) => TOKEN_VOLUME.test(name))?.name };
+}
+
+function countDefinedFields(object: Record<string, unknown>): number {
+  let count = 0;
+  for (const key in object) {
+    if (object[key] !== undefined) count++;
+  }
+  return count;
 }
 
 /** Deep equality that treats `tokenA` in `a` as equal to `tokenB` in `b`. */
 function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: string): boolean {
-  if (typeof a === "string") return a === tokenA ? b === tokenB : a === b && b !== tokenB;
+  if (a === tokenA || b === tokenB) return a === tokenA && b === tokenB;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
   if (Array.isArray(a))
     return (
       Array.isArray(b) && a.length === b.length && a.every((item, i) => equalIgnoringToken(item, b[i], tokenA, tokenB))
     );
+  if (Array.isArray(b)) return false;
+
   const left = a as Record<string, unknown>;
   const right = b as Record<string, unknown>;
-  // Ends at 0 if both objects have the same number of defined fields.
-  let fieldCountDifference = 0;
+  let leftFieldCount = 0;
   for (const key in left) {
     if (left[key] === undefined) continue;
     if (!equalIgnoringToken(left[key], right[key], tokenA, tokenB)) return false;
-    fieldCountDifference++;
+    leftFieldCount++;
   }
-  for (const key in right) if (right[key] !== undefined) fieldCountDifference--;
-  return fieldCountDifference === 0 && !Array.isArray(b);
+  return leftFieldCount === countDefinedFields(right);
 }
 
 const sameSpec = (a: CachedSpec, b: CachedSpec): boolean =>
@@ -69,13 +77,13 @@ export function cacheBySpec<Result, Args extends readonly unknown[]>(
     const key = cacheKey(pod);
     if (key === undefined) return check(pod, ...args);
     if (passedSpecs.some((cached) => sameSpec(key, cached))) return [];
+
     const results = check(pod, ...args);
-    // Cache a copy, because the pod may still be modified.
-    if (results.length === 0)
-      passedSpecs = [
-        { spec: cloneJson(key.spec), tokenVolumeName: key.tokenVolumeName },
-        ...passedSpecs.slice(0, MAX_ENTRIES - 1),
-      ];
+    if (results.length === 0) {
+      // Cache a copy, because the pod may still be modified.
+      const entry = { spec: cloneJson(key.spec), tokenVolumeName: key.tokenVolumeName };
+      passedSpecs = [entry, ...passedSpecs.slice(0, MAX_ENTRIES - 1)];
+    }
     return results;
   };
 }

@@ -47,9 +47,27 @@ import { validateVolumes } from "./volumes.js";
 
 const MAX_INT32 = 2147483647;
 const DNS_POLICIES = ["ClusterFirstWithHostNet", "ClusterFirst", "Default", "None"];
+const MAX_HOSTNAME_BYTES = 64;
 
 const validateOptionalName = (value: string | undefined, path: string): FieldError[] =>
   value ? validateDNS1123Subdomain(value, path) : [];
+
+/** Checks that a pod's claim names either a ResourceClaim or a template. */
+function validateClaimSource(claim: PodResourceClaim, itemPath: string): FieldError[] {
+  const errors: FieldError[] = [];
+  const { resourceClaimName: claimName, resourceClaimTemplateName: template } = claim;
+  const badValue = showInternal("PodResourceClaim", claim);
+  if (claimName !== undefined && template !== undefined)
+    errors.push(
+      invalid(itemPath, badValue, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified"),
+    );
+  if (claimName === undefined && template === undefined)
+    errors.push(invalid(itemPath, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
+  if (claimName !== undefined) errors.push(...validateDNS1123Subdomain(claimName, `${itemPath}.resourceClaimName`));
+  if (template !== undefined)
+    errors.push(...validateDNS1123Subdomain(template, `${itemPath}.resourceClaimTemplateName`));
+  return errors;
+}
 
 function validateResourceClaims(
   claims: readonly PodResourceClaim[] | undefined,
@@ -67,23 +85,25 @@ function validateResourceClaims(
     else if (seen.has(claim.name)) errors.push(duplicate(`${itemPath}.name`, claim.name));
     else errors.push(...validateDNS1123Label(claim.name, `${itemPath}.name`));
     seen.add(claim.name ?? "");
-    const { resourceClaimName: claimName, resourceClaimTemplateName: template } = claim;
-    const badValue = showInternal("PodResourceClaim", claim);
-    if (claimName !== undefined && template !== undefined)
-      errors.push(
-        invalid(
-          itemPath,
-          badValue,
-          "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified",
-        ),
-      );
-    if (claimName === undefined && template === undefined)
-      errors.push(invalid(itemPath, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
-    if (claimName !== undefined) errors.push(...validateDNS1123Subdomain(claimName, `${itemPath}.resourceClaimName`));
-    if (template !== undefined)
-      errors.push(...validateDNS1123Subdomain(template, `${itemPath}.resourceClaimTemplateName`));
-    return errors;
+    return [...errors, ...validateClaimSource(claim, itemPath)];
   });
+}
+
+function validateDNSSearches(searches: readonly string[], path: string): FieldError[] {
+  const errors: FieldError[] = [];
+  if (searches.length > 32) errors.push(invalid(path, searches, "must not have more than 32 search paths"));
+  if (byteLength(searches.join(" ")) > 2048)
+    errors.push(
+      invalid(path, searches, "must not have more than 2048 characters (including spaces) in the search list"),
+    );
+
+  for (const [i, search] of searches.entries()) {
+    if (search === ".") continue;
+    const withoutTrailingDot = search.endsWith(".") ? search.slice(0, -1) : search;
+    for (const text of isDNS1123SubdomainWithUnderscore(withoutTrailingDot))
+      errors.push(invalid(`${path}[${i}]`, withoutTrailingDot, text));
+  }
+  return errors;
 }
 
 function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | undefined, path: string): FieldError[] {
@@ -93,30 +113,17 @@ function validateDNSConfig(config: PodDNSConfig | undefined, policy: string | un
       return [required(`${path}.nameservers`, "must provide at least one DNS nameserver when `dnsPolicy` is None")];
   }
   if (!config) return [];
+
   const { nameservers = [], searches = [], options = [] } = config;
   const errors: FieldError[] = [];
   if (nameservers.length > 3)
     errors.push(invalid(`${path}.nameservers`, nameservers, "must not have more than 3 nameservers"));
   for (const [i, nameserver] of nameservers.entries())
     errors.push(...isValidIPForLegacyField(`${path}.nameservers[${i}]`, nameserver, true));
-  if (searches.length > 32)
-    errors.push(invalid(`${path}.searches`, searches, "must not have more than 32 search paths"));
-  if (byteLength(searches.join(" ")) > 2048)
-    errors.push(
-      invalid(
-        `${path}.searches`,
-        searches,
-        "must not have more than 2048 characters (including spaces) in the search list",
-      ),
-    );
-  for (const [i, search] of searches.entries()) {
-    if (search === ".") continue;
-    const withoutTrailingDot = search.endsWith(".") ? search.slice(0, -1) : search;
-    for (const text of isDNS1123SubdomainWithUnderscore(withoutTrailingDot))
-      errors.push(invalid(`${path}.searches[${i}]`, withoutTrailingDot, text));
-  }
-  for (const [i, option] of options.entries())
+  for (const error of validateDNSSearches(searches, `${path}.searches`)) errors.push(error);
+  for (const [i, option] of options.entries()) {
     if (!option.name) errors.push(required(`${path}.options[${i}]`, "must not be empty"));
+  }
   return errors;
 }
 
@@ -129,15 +136,10 @@ function validateHostNetworkPorts(spec: PodSpec, path: string, options: PodValid
   return (spec.containers ?? []).flatMap((container, i) =>
     (container.ports ?? []).flatMap((port, j) => {
       const hostPort = port.hostPort ?? 0;
-      return (options.resourceIsPod || hostPort !== 0) && hostPort !== (port.containerPort ?? 0)
-        ? [
-            invalid(
-              `${path}.containers[${i}].ports[${j}].hostPort`,
-              hostPort,
-              "must match `containerPort` when `hostNetwork` is true",
-            ),
-          ]
-        : [];
+      if (hostPort === 0 && !options.resourceIsPod) return [];
+      if (hostPort === (port.containerPort ?? 0)) return [];
+      const fieldPath = `${path}.containers[${i}].ports[${j}].hostPort`;
+      return [invalid(fieldPath, hostPort, "must match `containerPort` when `hostNetwork` is true")];
     }),
   );
 }
@@ -149,10 +151,24 @@ function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
   return [
     ...(spec.setHostnameAsFQDN ? [forbidden(fieldPath, "may not be specified when setHostnameAsFQDN is true")] : []),
     ...(spec.hostNetwork ? [forbidden(fieldPath, "may not be specified when hostNetwork is true")] : []),
-    ...(byteLength(name) > 64 ? [tooLong(fieldPath, 64)] : []),
+    ...(byteLength(name) > MAX_HOSTNAME_BYTES ? [tooLong(fieldPath, MAX_HOSTNAME_BYTES)] : []),
     ...validateDNS1123Subdomain(name, fieldPath),
   ];
 }
+
+function validateActiveDeadline(seconds: number | undefined, path: string): FieldError[] {
+  if (seconds === undefined) return [];
+  return seconds < 1 || seconds > MAX_INT32 ? [invalid(path, seconds, inclusiveRange(1, MAX_INT32))] : [];
+}
+
+const validateHostAliases = (aliases: PodSpec["hostAliases"], path: string): FieldError[] =>
+  (aliases ?? []).flatMap((alias, i) => [
+    ...isValidIPForLegacyField(`${path}[${i}].ip`, alias.ip ?? "", true),
+    ...(alias.hostnames ?? []).flatMap((host, j) => validateDNS1123Subdomain(host, `${path}[${i}].hostnames[${j}]`)),
+  ]);
+
+const validatePreemptionPolicy = (policy: string | undefined, path: string): FieldError[] =>
+  policy === undefined ? [] : validateOneOf(policy, ["PreemptLowerPriority", "Never"], path);
 
 /** Validates a pod spec, reporting errors in upstream's order. `meta` is absent for templates. */
 export function validatePodSpec(
@@ -164,7 +180,8 @@ export function validatePodSpec(
   const [volumes, volumeErrors] = validateVolumes(spec.volumes, meta, `${path}.volumes`, options);
   const claims = new Set((spec.resourceClaims ?? []).map((claim) => claim.name).filter(Boolean));
   const ctx: ContainerContext = { spec, volumes, claims, options };
-  const errors: FieldError[] = [
+  const { runtimeClassName } = spec;
+  return [
     ...(spec.terminationGracePeriodSeconds === undefined ? [required(`${path}.terminationGracePeriodSeconds`)] : []),
     ...volumeErrors,
     ...validateResourceClaims(spec.resourceClaims, meta, `${path}.resourceClaims`),
@@ -190,32 +207,22 @@ export function validatePodSpec(
     ...validateHostnameOverride(spec, path),
     ...validateOptionalName(spec.serviceAccountName || spec.serviceAccount, `${path}.serviceAccountName`),
     ...validateOptionalName(spec.nodeName, `${path}.nodeName`),
-  ];
-  const deadline = spec.activeDeadlineSeconds;
-  if (deadline !== undefined && (deadline < 1 || deadline > MAX_INT32))
-    errors.push(invalid(`${path}.activeDeadlineSeconds`, deadline, inclusiveRange(1, MAX_INT32)));
-  if (spec.hostname) errors.push(...validateDNS1123Label(spec.hostname, `${path}.hostname`));
-  if (spec.subdomain) errors.push(...validateDNS1123Label(spec.subdomain, `${path}.subdomain`));
-  errors.push(...validateTolerations(spec.tolerations, `${path}.tolerations`, options));
-  for (const [i, alias] of (spec.hostAliases ?? []).entries()) {
-    errors.push(...isValidIPForLegacyField(`${path}.hostAliases[${i}].ip`, alias.ip ?? "", true));
-    for (const [j, host] of (alias.hostnames ?? []).entries())
-      errors.push(...validateDNS1123Subdomain(host, `${path}.hostAliases[${i}].hostnames[${j}]`));
-  }
-  errors.push(...validateOptionalName(spec.priorityClassName, `${path}.priorityClassName`));
-  const runtimeClass = spec.runtimeClassName;
-  if (runtimeClass !== undefined) errors.push(...validateDNS1123Subdomain(runtimeClass, `${path}.runtimeClassName`));
-  if (spec.preemptionPolicy !== undefined)
-    errors.push(...validateOneOf(spec.preemptionPolicy, ["PreemptLowerPriority", "Never"], `${path}.preemptionPolicy`));
-  errors.push(
+    ...validateActiveDeadline(spec.activeDeadlineSeconds, `${path}.activeDeadlineSeconds`),
+    ...(spec.hostname ? validateDNS1123Label(spec.hostname, `${path}.hostname`) : []),
+    ...(spec.subdomain ? validateDNS1123Label(spec.subdomain, `${path}.subdomain`) : []),
+    ...validateTolerations(spec.tolerations, `${path}.tolerations`, options),
+    ...validateHostAliases(spec.hostAliases, `${path}.hostAliases`),
+    ...validateOptionalName(spec.priorityClassName, `${path}.priorityClassName`),
+    ...(runtimeClassName === undefined ? [] : validateDNS1123Subdomain(runtimeClassName, `${path}.runtimeClassName`)),
+    ...validatePreemptionPolicy(spec.preemptionPolicy, `${path}.preemptionPolicy`),
     ...validateOverhead(
       spec.overhead as Record<string, string>,
       `${path}.overhead`,
       options.allowIndivisibleHugePagesValues,
     ),
-  );
-  errors.push(...validateOS(spec, path, options.features));
-  return [...errors, ...validateFileKeyRefVolumes(spec, path)];
+    ...validateOS(spec, path, options.features),
+    ...validateFileKeyRefVolumes(spec, path),
+  ];
 }
 
 /** Validates a pod template's labels, annotations and spec; ephemeral containers are not allowed in it. */

@@ -2,41 +2,22 @@
  * Prepares and validates updates to `pods/status`. Source: pkg/registry/core/pod podStatusStrategy,
  * pkg/apis/core/validation ValidatePodStatusUpdate.
  */
-import {
-  duplicate,
-  type FieldError,
-  forbidden,
-  internal,
-  invalid,
-  notSupported,
-  required,
-  tooLong,
-  typed,
-} from "../../../machinery/field.js";
+import { type FieldError, forbidden, internal, invalid } from "../../../machinery/field.js";
 import { isIPv4String, isIPv6String, isValidIPForLegacyField, warningsForIP } from "../../../machinery/ip.js";
-import {
-  byteLength,
-  inclusiveRange,
-  isDNS1123Subdomain,
-  isValidGroupID,
-  nameIsDNSSubdomain,
-} from "../../../machinery/names.js";
-import { isZeroQuantity } from "../../../machinery/quantity.js";
+import { inclusiveRange, isValidGroupID } from "../../../machinery/names.js";
 import type { PrepareContext } from "../../kind.js";
 import type { Features, Release } from "../../releases/types.js";
-import { amountOf } from "../../resource-list.js";
 import type { Container, ContainerStatus, Pod, PodSpec, PodStatus } from "../../schema/api/core.v1.js";
 import { statusView } from "../../status.js";
-import {
-  validateDNS1123Label,
-  validateDNS1123Subdomain,
-  validateQualifiedName,
-  validateRequired,
-} from "../../validation/core.js";
+import { validateDNS1123Subdomain, validateQualifiedName } from "../../validation/core.js";
 import { validateImmutableType, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validatePodAnnotationsUpdate } from "./annotations.js";
 import { showInternal } from "./internal.js";
 import { podValidationOptions } from "./options.js";
+import { validateAllocatedResources, validateClaimStatuses, validateExtendedClaimStatus } from "./status-resources.js";
+
+const CONTAINER_STATUS_FIELDS = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const;
+type ContainerStatusField = (typeof CONTAINER_STATUS_FIELDS)[number];
 
 /**
  * Keeps the stored observedGeneration of the status and its conditions if the client omits it. Conditions are matched
@@ -44,12 +25,13 @@ import { podValidationOptions } from "./options.js";
  */
 function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration;
+
   const oldGenerationsByType = new Map<string, (number | undefined)[]>();
-  for (const condition of old.conditions ?? [])
-    oldGenerationsByType.set(condition.type, [
-      ...(oldGenerationsByType.get(condition.type) ?? []),
-      condition.observedGeneration,
-    ]);
+  for (const { type, observedGeneration } of old.conditions ?? []) {
+    const generations = oldGenerationsByType.get(type) ?? [];
+    generations.push(observedGeneration);
+    oldGenerationsByType.set(type, generations);
+  }
   for (const condition of status.conditions ?? []) {
     const oldGeneration = oldGenerationsByType.get(condition.type)?.shift();
     if (!condition.observedGeneration && oldGeneration) condition.observedGeneration = oldGeneration;
@@ -63,11 +45,13 @@ function prepareStatusUpdate(object: Pod, old: Pod, { release }: PrepareContext)
   else delete object.metadata.deletionTimestamp;
   if (old.metadata.ownerReferences) object.metadata.ownerReferences = old.metadata.ownerReferences;
   else delete object.metadata.ownerReferences;
+
   object.status ??= {};
   const status = object.status;
   const before = old.status ?? {};
   if (!status.qosClass && before.qosClass) status.qosClass = before.qosClass;
   keepObservedGeneration(status, before);
+
   if (!release.features.PodStatusKeepsClaims) return;
   if (before.resourceClaimStatuses) status.resourceClaimStatuses ??= before.resourceClaimStatuses;
   if (before.extendedResourceClaimStatus) status.extendedResourceClaimStatus ??= before.extendedResourceClaimStatus;
@@ -88,7 +72,8 @@ function restartsAfter(container: Container, spec: PodSpec, exitCode: number): b
   if (container.restartPolicy !== undefined) {
     const rule = (container.restartPolicyRules ?? []).find(({ exitCodes }) => {
       const isListed = (exitCodes?.values ?? []).includes(exitCode);
-      return exitCodes?.operator === "In" ? isListed : exitCodes?.operator === "NotIn" && !isListed;
+      if (exitCodes?.operator === "In") return isListed;
+      return exitCodes?.operator === "NotIn" && !isListed;
     });
     if (rule?.action === "Restart" || rule?.action === "RestartAllContainers") return true;
     const containerRestarts = policyRestarts(container.restartPolicy, exitCode);
@@ -106,29 +91,25 @@ export const couldRestartAll = (spec: PodSpec): boolean =>
     container.restartPolicyRules?.some((rule) => rule.action === "RestartAllContainers"),
   );
 
-/**
- * Checks that no container leaves the terminated state, unless its restart policy allows a restart. `containers` and
- * `spec` are undefined for ephemeral containers.
- */
-function validateTransitions(
-  next: ContainerStatus[] | undefined,
-  old: ContainerStatus[] | undefined,
-  path: string,
-  containers: readonly Container[] | undefined,
-  spec: PodSpec | undefined,
-): FieldError[] {
-  if (spec && couldRestartAll(spec)) return [];
-  return (old ?? []).flatMap((before, i) => {
+/** Checks that no container leaves the terminated state, unless its restart policy allows a restart. */
+function validateTransitions(status: PodStatus, old: Pod, field: ContainerStatusField): FieldError[] {
+  const { spec } = old;
+  const isEphemeral = field === "ephemeralContainerStatuses";
+  if (!isEphemeral && couldRestartAll(spec)) return [];
+
+  return (old.status?.[field] ?? []).flatMap((before, i) => {
     const terminated = before.state?.terminated;
-    const notTerminated = (next ?? []).filter(
-      (status) => (status.name ?? "") === (before.name ?? "") && !status.state?.terminated,
-    );
-    if (!terminated || notTerminated.length === 0) return [];
-    const error = forbidden(`${path}[${i}].state`, "may not be transitioned to non-terminated state");
+    if (!terminated) return [];
+    const hasSameName = ({ name }: { name?: string }): boolean => (name ?? "") === (before.name ?? "");
+    const notTerminated = (status[field] ?? []).filter((after) => hasSameName(after) && !after.state?.terminated);
+    if (notTerminated.length === 0) return [];
+
+    const error = forbidden(`status.${field}[${i}].state`, "may not be transitioned to non-terminated state");
     // Ephemeral containers never restart. Upstream reports one error per non-terminated status with the container's
     // name.
-    if (!spec) return notTerminated.map(() => error);
-    const container = containers?.find((container) => (container.name ?? "") === (before.name ?? ""));
+    if (isEphemeral) return notTerminated.map(() => error);
+    const containers = field === "initContainerStatuses" ? spec.initContainers : spec.containers;
+    const container = containers?.find(hasSameName);
     return container && restartsAfter(container, spec, terminated.exitCode ?? 0) ? [] : [error];
   });
 }
@@ -145,22 +126,20 @@ function validateIPs(
 ): FieldError[] {
   const oldIPs = (old ?? []).map((entry) => entry.ip ?? "");
   const errors = (ips ?? []).flatMap((ip, i) => isValidIPForLegacyField(`${path}[${i}]`, ip.ip ?? "", true, oldIPs));
-  if (ips && ips.length > 1) {
-    const addresses = ips.map((ip) => ip.ip ?? "");
-    const invalidIndex = addresses.findIndex((ip) => !isIPv4String(ip) && !isIPv6String(ip));
-    if (invalidIndex >= 0)
-      errors.push(
-        internal(
-          path,
-          `failed to check for dual stack with error:invalid IP[${invalidIndex}]: ${addresses[invalidIndex]}`,
-        ),
-      );
-    const isDualStack = invalidIndex < 0 && addresses.some(isIPv4String) && addresses.some(isIPv6String);
-    if (!isDualStack || ips.length > 2)
-      errors.push(
-        invalid(path, showInternal(`[]${goType}`, ips), "may specify no more than one IP for each IP family"),
-      );
-  }
+  if (!ips || ips.length <= 1) return errors;
+
+  const addresses = ips.map((ip) => ip.ip ?? "");
+  const invalidIndex = addresses.findIndex((ip) => !isIPv4String(ip) && !isIPv6String(ip));
+  if (invalidIndex >= 0)
+    errors.push(
+      internal(
+        path,
+        `failed to check for dual stack with error:invalid IP[${invalidIndex}]: ${addresses[invalidIndex]}`,
+      ),
+    );
+  const isDualStack = invalidIndex < 0 && addresses.some(isIPv4String) && addresses.some(isIPv6String);
+  if (!isDualStack || ips.length > 2)
+    errors.push(invalid(path, showInternal(`[]${goType}`, ips), "may specify no more than one IP for each IP family"));
   return errors;
 }
 
@@ -188,141 +167,18 @@ function validateUsers(
   });
 }
 
-const HEALTH_VALUES = ["Healthy", "Unhealthy", "Unknown"];
+const BUILT_IN_CONDITIONS = ["PodScheduled", "Ready", "Initialized"];
 
-/** Whether `name` refers to a request that provides one of the container's extended resources. */
-const isExtendedResourceRequest = (
-  name: string,
-  container: Container,
-  { extendedResourceClaimStatus: claim }: PodStatus,
-): boolean =>
-  (claim?.requestMappings ?? []).some(
-    ({ containerName, requestName, resourceName }) =>
-      containerName === container.name &&
-      name === `claim:${claim?.resourceClaimName}/${requestName}` &&
-      !isZeroQuantity(amountOf(container.resources?.requests, resourceName) ?? "0"),
-  );
-
-/**
- * Validates each container's `allocatedResourcesStatus`. Its entries must name a request or claim of the container, and
- * report a valid health.
- */
-function validateAllocatedResources(
-  statuses: readonly ContainerStatus[] | undefined,
-  path: string,
-  containers: readonly Container[] | undefined,
-  podStatus: PodStatus,
-  features: Features,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  const claimFormat = features.CorrectedValidationErrors
-    ? "as 'claim:<claimName>/<requestName>' when container.resources.claims[*].request is set or 'claim:<claimName>' when it is empty"
-    : "in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty";
-  for (const [i, status] of (statuses ?? []).entries())
-    for (const [j, allocated] of (status.allocatedResourcesStatus ?? []).entries()) {
-      const itemPath = `${path}[${i}].allocatedResourcesStatus[${j}]`;
-      const container = containers?.find((container) => (container.name ?? "") === (status.name ?? ""));
-      const name = allocated.name ?? "";
-      if (container) {
-        const isClaim = name.startsWith("claim:");
-        const isDeclared = isClaim
-          ? (container.resources?.claims ?? []).some(
-              (claim) => name === `claim:${claim.name}${claim.request ? `/${claim.request}` : ""}`,
-            ) ||
-            (features.RelaxedPodStatusValidation && isExtendedResourceRequest(name, container, podStatus))
-          : Object.keys(container.resources?.requests ?? {}).includes(name);
-        const text = isClaim
-          ? `must match one of the container's resource claims ${claimFormat}`
-          : "must match one of the container's resource requests";
-        if (!isDeclared) errors.push(invalid(`${itemPath}.name`, typed(name), text));
-      }
-      const seen = new Set<string>();
-      for (const [k, resource] of (allocated.resources ?? []).entries()) {
-        const resourcePath = `${itemPath}.resources[${k}]`;
-        if (!HEALTH_VALUES.includes(resource.health ?? ""))
-          errors.push(notSupported(`${resourcePath}.health`, resource.health ?? "", HEALTH_VALUES));
-        if (resource.message === "") errors.push(required(`${resourcePath}.message`, "must be non-empty if specified"));
-        else if (resource.message !== undefined && byteLength(resource.message) > 1024)
-          errors.push(tooLong(`${resourcePath}.message`, 1024));
-        if (seen.has(resource.resourceID ?? ""))
-          errors.push(duplicate(`${resourcePath}.resourceID`, typed(resource.resourceID)));
-        seen.add(resource.resourceID ?? "");
-      }
-    }
-  return errors;
-}
+const validateObservedGeneration = (generation: number | undefined, path: string): FieldError[] =>
+  (generation ?? 0) < 0 ? [invalid(path, generation, "must be a non-negative integer")] : [];
 
 function validateConditions(status: PodStatus): FieldError[] {
-  return (status.conditions ?? []).flatMap((condition, i) => [
-    ...((condition.observedGeneration ?? 0) < 0
-      ? [
-          invalid(
-            `status.conditions[${i}].observedGeneration`,
-            condition.observedGeneration,
-            "must be a non-negative integer",
-          ),
-        ]
-      : []),
-    ...(["PodScheduled", "Ready", "Initialized"].includes(condition.type)
-      ? []
-      : validateQualifiedName(condition.type ?? "", `status.conditions[${i}].Type`)),
-  ]);
-}
-
-function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
-  const errors: FieldError[] = [];
-  const seen = new Set<string>();
-  for (const [i, claimStatus] of (status.resourceClaimStatuses ?? []).entries()) {
-    const itemPath = `status.resourceClaimStatuses[${i}]`;
-    if (!(pod.spec.resourceClaims ?? []).some((claim) => (claim.name ?? "") === (claimStatus.name ?? "")))
-      errors.push(
-        invalid(`${itemPath}.name`, claimStatus.name ?? "", "must match the name of an entry in `spec.resourceClaims`"),
-      );
-    if (seen.has(claimStatus.name ?? "")) errors.push(duplicate(`${itemPath}.name`, claimStatus.name ?? ""));
-    seen.add(claimStatus.name ?? "");
-    if (claimStatus.resourceClaimName !== undefined)
-      for (const text of nameIsDNSSubdomain(claimStatus.resourceClaimName, false))
-        errors.push(invalid(`${itemPath}.resourceClaimName`, typed(claimStatus.resourceClaimName), text));
-  }
-  const extended = status.extendedResourceClaimStatus;
-  if (!extended) return errors;
-  const path = "status.extendedResourceClaimStatus";
-  const mappings = extended.requestMappings ?? [];
-  if (mappings.length === 0)
-    errors.push(required(`${path}.requestMappings`, "at least one request mapping is required"));
-  const seenMappings = new Set<string>();
-  for (const [i, mapping] of mappings.entries()) {
-    const itemPath = `${path}.requestMappings[${i}]`;
-    const container = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])].findLast(
-      (candidate) => (candidate.name ?? "") === (mapping.containerName ?? ""),
-    );
-    if (!container)
-      errors.push(
-        invalid(
-          `${itemPath}.containerName`,
-          mapping.containerName ?? "",
-          "must match the name of an entry in spec.initContainers.name or spec.containers.name",
-        ),
-      );
-    else if (!Object.keys(container.resources?.requests ?? {}).includes(mapping.resourceName ?? ""))
-      errors.push(
-        invalid(
-          `${itemPath}.resourceName`,
-          mapping.resourceName ?? "",
-          "must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests",
-        ),
-      );
-    errors.push(...validateDNS1123Label(mapping.requestName ?? "", `${path}.requestName`));
-    const mappingKey = [mapping.containerName, mapping.resourceName, mapping.requestName]
-      .map((part) => part ?? "")
-      .join("/");
-    if (seenMappings.has(mappingKey))
-      for (const field of ["containerName", "resourceName", "requestName"] as const)
-        errors.push(duplicate(`${itemPath}.${field}`, mapping[field] ?? ""));
-    seenMappings.add(mappingKey);
-  }
-  errors.push(...validateRequired(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
-  return errors;
+  return (status.conditions ?? []).flatMap(({ type, observedGeneration }, i) => {
+    const path = `status.conditions[${i}]`;
+    const errors = validateObservedGeneration(observedGeneration, `${path}.observedGeneration`);
+    if (!BUILT_IN_CONDITIONS.includes(type)) errors.push(...validateQualifiedName(type ?? "", `${path}.Type`));
+    return errors;
+  });
 }
 
 function validateAnnotationsUpdate({ metadata, spec }: Pod, old: Pod, release: Release): FieldError[] {
@@ -338,49 +194,16 @@ function validateAnnotationsUpdate({ metadata, spec }: Pod, old: Pod, release: R
   );
 }
 
-function validateStatusUpdate(pod: Pod, old: Pod, release: Release): FieldError[] {
-  const { features } = release;
-  const status = pod.status ?? {};
-  const before = old.status ?? {};
-  const errors = [
-    ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
-    ...validateAnnotationsUpdate(pod, old, release),
-    ...validateConditions(status),
-  ];
-  const nominated = status.nominatedNodeName ?? "";
-  if (nominated && nominated !== (before.nominatedNodeName ?? "")) {
-    errors.push(...validateDNS1123Subdomain(nominated, "status.nominatedNodeName"));
-    if (old.spec.nodeName)
-      errors.push(forbidden("status.nominatedNodeName", "may not be set on pods that are already bound to a node"));
-  }
-  if ((status.observedGeneration ?? 0) < 0)
-    errors.push(invalid("status.observedGeneration", status.observedGeneration, "must be a non-negative integer"));
-  errors.push(
-    ...validateImmutableType(status.qosClass ?? "", before.qosClass ?? "", "status.qosClass"),
-    ...validateTransitions(
-      status.containerStatuses,
-      before.containerStatuses,
-      "status.containerStatuses",
-      old.spec.containers,
-      old.spec,
-    ),
-    ...validateTransitions(
-      status.initContainerStatuses,
-      before.initContainerStatuses,
-      "status.initContainerStatuses",
-      old.spec.initContainers,
-      old.spec,
-    ),
-    ...validateTransitions(
-      status.ephemeralContainerStatuses,
-      before.ephemeralContainerStatuses,
-      "status.ephemeralContainerStatuses",
-      undefined,
-      undefined,
-    ),
-    ...validateClaimStatuses(pod, status),
-    ...validateIPs(status.podIPs, before.podIPs, "status.podIPs", "PodIP"),
-  );
+function validateNominatedNode({ nominatedNodeName }: PodStatus, old: Pod): FieldError[] {
+  if (!nominatedNodeName || nominatedNodeName === old.status?.nominatedNodeName) return [];
+  const path = "status.nominatedNodeName";
+  const errors = validateDNS1123Subdomain(nominatedNodeName, path);
+  if (!old.spec.nodeName) return errors;
+  return [...errors, forbidden(path, "may not be set on pods that are already bound to a node")];
+}
+
+function validatePodIPs(status: PodStatus, before: PodStatus, features: Features): FieldError[] {
+  const errors = validateIPs(status.podIPs, before.podIPs, "status.podIPs", "PodIP");
   if (features.InternalTypesMatchV1 && status.podIPs?.length && !status.podIP)
     errors.push(
       invalid(
@@ -389,38 +212,37 @@ function validateStatusUpdate(pod: Pod, old: Pod, release: Release): FieldError[
         "podIP and podIPs must either both be set or both be unset",
       ),
     );
-  const hostIP = status.hostIPs?.[0]?.ip ?? "";
-  if (status.hostIPs?.length && (status.hostIP ?? "") !== hostIP)
-    errors.push(invalid("status.hostIPs[0].ip", hostIP, "must be equal to `hostIP`"));
-  errors.push(...validateIPs(status.hostIPs, before.hostIPs, "status.hostIPs", "HostIP"));
-  const isWindows = pod.spec.os?.name === "windows";
-  for (const field of ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] as const)
-    errors.push(...validateUsers(status[field], `status.${field}`, isWindows, features));
-  errors.push(
-    ...validateAllocatedResources(
-      status.containerStatuses,
-      "status.containerStatuses",
-      pod.spec.containers,
-      status,
-      features,
-    ),
-    ...validateAllocatedResources(
-      status.initContainerStatuses,
-      "status.initContainerStatuses",
-      pod.spec.initContainers,
-      status,
-      features,
-    ),
-  );
-  for (const [i, containerStatus] of (status.ephemeralContainerStatuses ?? []).entries())
-    if (containerStatus.allocatedResourcesStatus?.length)
-      errors.push(
-        forbidden(
-          `status.ephemeralContainerStatuses[${i}].allocatedResourcesStatus`,
-          "must not be specified in container status",
-        ),
-      );
   return errors;
+}
+
+function validateHostIPs(status: PodStatus, before: PodStatus): FieldError[] {
+  const errors: FieldError[] = [];
+  const firstIP = status.hostIPs?.[0]?.ip ?? "";
+  if (status.hostIPs?.length && (status.hostIP ?? "") !== firstIP)
+    errors.push(invalid("status.hostIPs[0].ip", firstIP, "must be equal to `hostIP`"));
+  return [...errors, ...validateIPs(status.hostIPs, before.hostIPs, "status.hostIPs", "HostIP")];
+}
+
+function validateStatusUpdate(pod: Pod, old: Pod, release: Release): FieldError[] {
+  const { features } = release;
+  const status = pod.status ?? {};
+  const before = old.status ?? {};
+  const isWindows = pod.spec.os?.name === "windows";
+  return [
+    ...validateKubeObjectMetaUpdate(pod.metadata, old.metadata),
+    ...validateAnnotationsUpdate(pod, old, release),
+    ...validateConditions(status),
+    ...validateNominatedNode(status, old),
+    ...validateObservedGeneration(status.observedGeneration, "status.observedGeneration"),
+    ...validateImmutableType(status.qosClass ?? "", before.qosClass ?? "", "status.qosClass"),
+    ...CONTAINER_STATUS_FIELDS.flatMap((field) => validateTransitions(status, old, field)),
+    ...validateClaimStatuses(pod.spec, status),
+    ...validateExtendedClaimStatus(pod.spec, status),
+    ...validatePodIPs(status, before, features),
+    ...validateHostIPs(status, before),
+    ...CONTAINER_STATUS_FIELDS.flatMap((field) => validateUsers(status[field], `status.${field}`, isWindows, features)),
+    ...validateAllocatedResources(pod.spec, status, features),
+  ];
 }
 
 export const podStatusView = statusView<Pod>({

@@ -34,6 +34,14 @@ function mergeLabelKeys(term: TermWithLabelKeys, labels: Readonly<Record<string,
   if ("mismatchLabelKeys" in term) add(term.mismatchLabelKeys, "NotIn");
 }
 
+function mergeAffinityLabelKeys({ metadata: { labels }, spec }: Pod): void {
+  for (const affinity of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
+    for (const term of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
+      mergeLabelKeys(term.podAffinityTerm ?? {}, labels);
+    for (const term of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []) mergeLabelKeys(term, labels);
+  }
+}
+
 /** Converts AppArmor annotations to fields, unless the fields are set. Source: applyAppArmorVersionSkew. */
 function applyAppArmorAnnotations(
   pod: Pod,
@@ -59,7 +67,8 @@ export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | 
   pod.metadata.generation = 1;
   const { features } = ctx.release;
   if (features.PodLevelResourcesFixDefaulting) defaultPodLevelResources(spec, features);
-  // older versions keep a QoS class from the client (qos.GetPodQOS)
+
+  // Older Kubernetes versions keep a QoS class that the client has set. Source: qos.GetPodQOS.
   const requestedClass = features.PerContainerQOS ? undefined : pod.status?.qosClass;
   pod.status = { phase: "Pending", qosClass: requestedClass || podQOS(spec, features) };
   if (spec.schedulingGates?.length)
@@ -73,14 +82,11 @@ export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | 
         message: "Scheduling is blocked due to non-empty scheduling gates",
       },
     ] as unknown as NonNullable<typeof pod.status.conditions>;
-  for (const affinity of [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity]) {
-    for (const term of affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
-      mergeLabelKeys(term.podAffinityTerm ?? {}, pod.metadata.labels);
-    for (const term of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
-      mergeLabelKeys(term, pod.metadata.labels);
-  }
-  if (features.MatchLabelKeysInPodTopologySpreadSelectorMerge)
+
+  mergeAffinityLabelKeys(pod);
+  if (features.MatchLabelKeysInPodTopologySpreadSelectorMerge) {
     for (const constraint of spec.topologySpreadConstraints ?? []) mergeLabelKeys(constraint, pod.metadata.labels);
+  }
   applyAppArmorAnnotations(pod, pod.metadata.annotations, ctx.warn);
 }
 

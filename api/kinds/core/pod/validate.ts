@@ -27,28 +27,32 @@ const UPDATABLE = [
 ].join(",");
 const MAX_INT32 = 2147483647;
 
+/** Forbids projected service account tokens in a pod without a service account. */
+function validateTokenProjections(spec: PodSpec): FieldError[] {
+  if (spec.serviceAccountName) return [];
+  const errors: FieldError[] = [];
+  for (const [i, volume] of (spec.volumes ?? []).entries()) {
+    for (const [j, source] of (volume.projected?.sources ?? []).entries()) {
+      if (!source.serviceAccountToken) continue;
+      const path = `spec.volumes[${i}].projected.sources[${j}].serviceAccountToken`;
+      errors.push(forbidden(path, "must not be specified when serviceAccountName is not set"));
+    }
+  }
+  return errors;
+}
+
 /** Validates everything except metadata, for creates and updates. */
 function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError[] {
-  const meta = pod.metadata;
-  const spec = pod.spec;
-  const errors = [
+  const { metadata: meta, spec } = pod;
+  return [
     ...validatePodAnnotations(meta.annotations, spec, "metadata.annotations", options),
     ...validatePodSpec(spec, meta, "spec", options),
+    ...validateTokenProjections(spec),
+    ...(spec.containers ?? []).flatMap((container, i) => validateImageSpaces(container, `spec.containers[${i}]`)),
+    ...(spec.initContainers ?? []).flatMap((container, i) =>
+      validateImageSpaces(container, `spec.initContainers[${i}]`),
+    ),
   ];
-  if (!spec.serviceAccountName)
-    for (const [i, volume] of (spec.volumes ?? []).entries())
-      for (const [j, source] of (volume.projected?.sources ?? []).entries())
-        if (source.serviceAccountToken)
-          errors.push(
-            forbidden(
-              `spec.volumes[${i}].projected.sources[${j}].serviceAccountToken`,
-              "must not be specified when serviceAccountName is not set",
-            ),
-          );
-  for (const field of ["containers", "initContainers"] as const)
-    for (const [i, container] of (spec[field] ?? []).entries())
-      for (const error of validateImageSpaces(container, `spec.${field}[${i}]`)) errors.push(error);
-  return errors;
 }
 
 export const validatePod = (pod: Pod, release: Release): FieldError[] => getCachedChecks(release).create(pod, release);
@@ -76,19 +80,19 @@ export const validatePodAgain = (object: Pod, options: PodValidationOptions): Fi
   ...validatePodContent(object, options),
 ];
 
-function validateContainerUpdates(
-  next: readonly Container[] | undefined,
-  old: readonly Container[] | undefined,
-  path: string,
-): [FieldError[], stop: boolean] {
-  if ((next?.length ?? 0) !== (old?.length ?? 0))
-    return [[forbidden(path, "pod updates may not add or remove containers")], true];
-  return [
-    (next ?? []).flatMap((container, i) =>
-      container.image ? validateImageSpaces(container, `${path}[${i}]`) : [required(`${path}[${i}].image`)],
-    ),
-    false,
-  ];
+const validateUpdatedImages = (containers: readonly Container[], path: string): FieldError[] =>
+  containers.flatMap((container, i) =>
+    container.image ? validateImageSpaces(container, `${path}[${i}]`) : [required(`${path}[${i}].image`)],
+  );
+
+/** Checks that `activeDeadlineSeconds`, if set, is in range and has not increased. */
+function validateNewDeadline(deadline: number | undefined, oldDeadline: number | undefined): FieldError | undefined {
+  if (deadline === undefined) return undefined;
+  const path = "spec.activeDeadlineSeconds";
+  if (deadline < 0 || deadline > MAX_INT32) return invalid(path, deadline, inclusiveRange(0, MAX_INT32));
+  if (oldDeadline !== undefined && oldDeadline < deadline)
+    return invalid(path, deadline, "must be less than or equal to previous value");
+  return undefined;
 }
 
 /** Whether a node selector term has only gained requirements at the end of its lists. An empty term must stay empty. */
@@ -116,17 +120,12 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
         "no additions/deletions to non-empty NodeSelectorTerms list are allowed",
       ),
     ];
-  return oldTerms.flatMap((term, i) =>
-    hasOnlyAdditions(terms?.[i] ?? {}, term)
-      ? []
-      : [
-          invalid(
-            `${path}[${i}]`,
-            showInternal("NodeSelectorTerm", terms?.[i]),
-            "only additions are allowed (no mutations or deletions)",
-          ),
-        ],
-  );
+
+  return oldTerms.flatMap((oldTerm, i) => {
+    if (hasOnlyAdditions(terms?.[i] ?? {}, oldTerm)) return [];
+    const badValue = showInternal("NodeSelectorTerm", terms?.[i]);
+    return [invalid(`${path}[${i}]`, badValue, "only additions are allowed (no mutations or deletions)")];
+  });
 }
 
 /**
@@ -147,6 +146,7 @@ function validateGatedChanges(revertedSpec: PodSpec, old: PodSpec): FieldError[]
       );
     revertedSpec.nodeSelector = old.nodeSelector;
   }
+
   const before = old.affinity?.nodeAffinity;
   const after = revertedSpec.affinity?.nodeAffinity;
   if (!internalEqual("*NodeAffinity", before, after)) {
@@ -175,6 +175,7 @@ export function validatePodUpdate(object: Pod, old: Pod, release: Release): Fiel
     : getCachedChecks(release).unchangedSpec(object, old, release);
 }
 
+/** Validates an update. A changed number of containers or an invalid new deadline ends the validation early. */
 function validateUpdateUncached(pod: Pod, old: Pod, release: Release): FieldError[] {
   const options = podValidationOptions(release, true, old.spec, old.metadata);
   const errors = [
@@ -188,51 +189,60 @@ function validateUpdateUncached(pod: Pod, old: Pod, release: Release): FieldErro
       options,
     ),
   ];
+
   for (const field of ["containers", "initContainers"] as const) {
-    const [containerErrors, stop] = validateContainerUpdates(pod.spec[field], old.spec[field], `spec.${field}`);
-    errors.push(...containerErrors);
-    if (stop) return errors;
+    const path = `spec.${field}`;
+    const containers = pod.spec[field] ?? [];
+    if (containers.length !== (old.spec[field]?.length ?? 0))
+      return [...errors, forbidden(path, "pod updates may not add or remove containers")];
+    for (const error of validateUpdatedImages(containers, path)) errors.push(error);
   }
+
   const deadline = pod.spec.activeDeadlineSeconds;
   const oldDeadline = old.spec.activeDeadlineSeconds;
-  if (deadline !== undefined) {
-    const path = "spec.activeDeadlineSeconds";
-    if (deadline < 0 || deadline > MAX_INT32) return [...errors, invalid(path, deadline, inclusiveRange(0, MAX_INT32))];
-    if (oldDeadline !== undefined && oldDeadline < deadline)
-      return [...errors, invalid(path, deadline, "must be less than or equal to previous value")];
-  } else if (oldDeadline !== undefined)
+  const deadlineError = validateNewDeadline(deadline, oldDeadline);
+  if (deadlineError) return [...errors, deadlineError];
+  if (deadline === undefined && oldDeadline !== undefined)
     errors.push(
       invalid("spec.activeDeadlineSeconds", undefined, "must not update from a positive integer to nil value"),
     );
-  errors.push(
+
+  return [
+    ...errors,
     ...validateOnlyAddedTolerations(pod.spec.tolerations, old.spec.tolerations, "spec.tolerations", options),
     ...validateOnlyDeletedSchedulingGates(pod.spec.schedulingGates, old.spec.schedulingGates, "spec.schedulingGates"),
-  );
-  if (internalEqual("PodSpec", pod.spec, old.spec)) return errors;
-  const withStoredImages = (next: readonly Container[] | undefined, stored: readonly Container[] | undefined) =>
-    next?.length
-      ? (next.map((container, i) => ({ ...container, image: stored?.[i]?.image })) as Container[])
-      : undefined;
-  // Revert every permitted change. Any remaining difference from the old spec is forbidden.
+    ...validateImmutableFields(pod.spec, old.spec, release),
+  ];
+}
+
+function withStoredImages(
+  containers: readonly Container[] | undefined,
+  stored: readonly Container[] | undefined,
+): Container[] | undefined {
+  if (!containers?.length) return undefined;
+  return containers.map((container, i) => ({ ...container, image: stored?.[i]?.image }));
+}
+
+/** Reverts every permitted change in a copy of the spec, and forbids any remaining difference from the old spec. */
+function validateImmutableFields(spec: PodSpec, old: PodSpec, release: Release): FieldError[] {
+  if (internalEqual("PodSpec", spec, old)) return [];
+
   const revertedSpec: PodSpec = {
-    ...pod.spec,
-    containers: withStoredImages(pod.spec.containers, old.spec.containers) as Container[],
-    initContainers: withStoredImages(pod.spec.initContainers, old.spec.initContainers),
-    activeDeadlineSeconds: oldDeadline,
-    schedulingGates: old.spec.schedulingGates,
-    tolerations: old.spec.tolerations,
+    ...spec,
+    containers: withStoredImages(spec.containers, old.containers) as Container[],
+    initContainers: withStoredImages(spec.initContainers, old.initContainers),
+    activeDeadlineSeconds: old.activeDeadlineSeconds,
+    schedulingGates: old.schedulingGates,
+    tolerations: old.tolerations,
   };
-  if ((old.spec.terminationGracePeriodSeconds ?? 0) < 0 && revertedSpec.terminationGracePeriodSeconds === 1)
-    revertedSpec.terminationGracePeriodSeconds = old.spec.terminationGracePeriodSeconds;
-  if (old.spec.schedulingGates?.length) errors.push(...validateGatedChanges(revertedSpec, old.spec));
-  if (!internalEqual("PodSpec", revertedSpec, old.spec))
-    errors.push(
-      forbidden(
-        "spec",
-        `pod updates may not change fields other than ${UPDATABLE}\n${internalDiff("PodSpec", old.spec, revertedSpec, release)}`,
-      ),
-    );
-  return errors;
+  const fixesNegativeGracePeriod =
+    (old.terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1;
+  if (fixesNegativeGracePeriod) revertedSpec.terminationGracePeriodSeconds = old.terminationGracePeriodSeconds;
+  const errors = old.schedulingGates?.length ? validateGatedChanges(revertedSpec, old) : [];
+  if (internalEqual("PodSpec", revertedSpec, old)) return errors;
+
+  const diff = internalDiff("PodSpec", old, revertedSpec, release);
+  return [...errors, forbidden("spec", `pod updates may not change fields other than ${UPDATABLE}\n${diff}`)];
 }
 
 /**

@@ -22,50 +22,57 @@ function validate(schema: JSONSchemaProps, value: unknown, path: string): Schema
 const betterMatch = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport =>
   !best || next.matches > best.matches ? next : best;
 
+const hasNoErrors = (result: SchemaReport): boolean => result.size === 0;
+
+function checkAnyOf(schemas: readonly JSONSchemaProps[], value: unknown, path: string, report: SchemaReport): void {
+  let best: SchemaReport | undefined;
+  for (const schema of schemas) {
+    const result = validate(schema, value, path);
+    if (hasNoErrors(result)) {
+      report.merge(result);
+      return;
+    }
+    best = betterMatch(best, result);
+  }
+  report.add(generalError(`${quote(path)} must validate at least one schema (anyOf)`));
+  if (best) report.merge(best);
+}
+
+function checkOneOf(schemas: readonly JSONSchemaProps[], value: unknown, path: string, report: SchemaReport): void {
+  const results = schemas.map((schema) => validate(schema, value, path));
+  const validResults = results.filter(hasNoErrors);
+  if (validResults.length === 1) {
+    report.merge(validResults[0]);
+    return;
+  }
+
+  const reason = validResults.length > 0 ? `Found ${validResults.length} valid alternatives` : "Found none valid";
+  report.add(generalError(`${quote(path)} must validate one and only one schema (oneOf). ${reason}`));
+  if (validResults.length === 0) report.merge(results.reduce(betterMatch));
+}
+
+function checkAllOf(schemas: readonly JSONSchemaProps[], value: unknown, path: string, report: SchemaReport): void {
+  let validCount = 0;
+  for (const schema of schemas) {
+    const result = validate(schema, value, path);
+    if (hasNoErrors(result)) validCount++;
+    report.merge(result);
+  }
+  if (validCount === schemas.length) return;
+
+  const suffix = validCount === 0 ? ". None validated" : "";
+  report.add(generalError(`${quote(path)} must validate all the schemas (allOf)${suffix}`));
+}
+
 export function checkAlternatives(
   { allOf = [], anyOf = [], oneOf = [], not }: JSONSchemaProps,
   value: unknown,
   path: string,
   report: SchemaReport,
 ): void {
-  if (anyOf.length > 0) {
-    let best: SchemaReport | undefined;
-    let match: SchemaReport | undefined;
-    for (const schema of anyOf) {
-      const result = validate(schema, value, path);
-      if (result.size === 0) {
-        match = result;
-        break;
-      }
-      best = betterMatch(best, result);
-    }
-    if (!match) report.add(generalError(`${quote(path)} must validate at least one schema (anyOf)`));
-    report.merge(match ?? (best as SchemaReport));
-  }
-  if (oneOf.length > 0) {
-    const results = oneOf.map((schema) => validate(schema, value, path));
-    const [first, ...others] = results.filter((result) => result.size === 0);
-    if (first && others.length === 0) report.merge(first);
-    else {
-      const reason = first ? `Found ${others.length + 1} valid alternatives` : "Found none valid";
-      report.add(generalError(`${quote(path)} must validate one and only one schema (oneOf). ${reason}`));
-      if (!first) report.merge(results.reduce(betterMatch));
-    }
-  }
-  if (allOf.length > 0) {
-    let matchCount = 0;
-    for (const schema of allOf) {
-      const result = validate(schema, value, path);
-      if (result.size === 0) matchCount++;
-      report.merge(result);
-    }
-    if (matchCount < allOf.length)
-      report.add(
-        generalError(
-          `${quote(path)} must validate all the schemas (allOf)${matchCount === 0 ? ". None validated" : ""}`,
-        ),
-      );
-  }
-  if (not && validate(not, value, path).size === 0)
+  if (anyOf.length > 0) checkAnyOf(anyOf, value, path, report);
+  if (oneOf.length > 0) checkOneOf(oneOf, value, path, report);
+  if (allOf.length > 0) checkAllOf(allOf, value, path, report);
+  if (not && hasNoErrors(validate(not, value, path)))
     report.add(generalError(`${quote(path)} must not validate the schema (not)`));
 }

@@ -16,6 +16,10 @@ import {
 import { canonicalJson, printValue } from "../go-text.js";
 import type { SchemaViolation } from "./report.js";
 
+/**
+ * Creates a violation. In this file, `name` is the path of the invalid field within the validated value. `error` builds
+ * the field error once the full path is known.
+ */
 const violation = (name: string, message: string, error: (field: string) => FieldError): SchemaViolation => ({
   name,
   message,
@@ -77,5 +81,7 @@ export function notPositive(name: string, factor: PrintedValue): SchemaViolation
 /** Converts a violation to a field error. `base` is the value's path, undefined for a whole resource. */
 export function fieldError({ name, error }: SchemaViolation, base: string | undefined): FieldError {
   const subPath = name?.replace(/^\./, "");
-  return error(subPath ? (base ? `${base}.${subPath}` : subPath) : (base ?? "<nil>"));
+  // Go prints a missing path as "<nil>".
+  if (!subPath) return error(base ?? "<nil>");
+  return error(base ? `${base}.${subPath}` : subPath);
 }
