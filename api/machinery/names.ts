@@ -46,7 +46,7 @@ const CONFIG_MAP_KEY = "[-._a-zA-Z0-9]+";
 const HTTP_PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 
 const anchored = (pattern: string, flags = ""): RegExp => new RegExp(`^${pattern}$`, flags);
-const RE = {
+const PATTERNS = {
   label: anchored(LABEL),
   subdomain: anchored(SUBDOMAIN),
   subdomainCaseless: anchored(SUBDOMAIN, "i"),
@@ -68,10 +68,10 @@ const SUBDOMAIN_TEXT =
 
 export function isDNS1123Label(value: string): string[] {
   // A valid label is ASCII, so its length equals its size in bytes.
-  if (value.length <= MAX_LABEL_BYTES && RE.label.test(value)) return [];
+  if (value.length <= MAX_LABEL_BYTES && PATTERNS.label.test(value)) return [];
   const result = byteLength(value) > MAX_LABEL_BYTES ? [maxCharactersMessage(MAX_LABEL_BYTES)] : [];
-  if (RE.label.test(value)) return result;
-  if (RE.subdomain.test(value)) return [...result, "must not contain dots"];
+  if (PATTERNS.label.test(value)) return result;
+  if (PATTERNS.subdomain.test(value)) return [...result, "must not contain dots"];
   const text =
     "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character";
   return [...result, regexError(text, LABEL, "my-name", "123-abc")];
@@ -79,14 +79,14 @@ export function isDNS1123Label(value: string): string[] {
 
 export function isDNS1123Subdomain(value: string): string[] {
   const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
-  if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
+  if (!PATTERNS.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
 /** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
 export function isLongName(value: string): string[] {
   const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxBytesMessage(MAX_SUBDOMAIN_BYTES)] : [];
-  if (!RE.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
+  if (!PATTERNS.subdomain.test(value)) result.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return result;
 }
 
@@ -95,7 +95,7 @@ export function isLongNameCaseless(value: string): string[] {
   const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxBytesMessage(MAX_SUBDOMAIN_BYTES)] : [];
   const text =
     "an RFC 1123 subdomain must consist of alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
-  if (!RE.subdomainCaseless.test(value)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
+  if (!PATTERNS.subdomainCaseless.test(value)) result.push(regexError(text, SUBDOMAIN, "Example.com"));
   return result;
 }
 
@@ -110,7 +110,7 @@ export function isDNS1123SubdomainWithUnderscore(value: string): string[] {
   const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
   const text =
     "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '_', '-' or '.', and must start and end with an alphanumeric character";
-  if (!RE.subdomainUnderscore.test(value)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
+  if (!PATTERNS.subdomainUnderscore.test(value)) result.push(regexError(text, SUBDOMAIN_UNDERSCORE, "example.com"));
   return result;
 }
 
@@ -118,7 +118,7 @@ export function isDNS1035Label(value: string): string[] {
   const result = byteLength(value) > MAX_LABEL_BYTES ? [maxCharactersMessage(MAX_LABEL_BYTES)] : [];
   const text =
     "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character";
-  if (!RE.label1035.test(value)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
+  if (!PATTERNS.label1035.test(value)) result.push(regexError(text, LABEL_1035, "my-name", "abc-123"));
   return result;
 }
 
@@ -126,7 +126,7 @@ export function isWildcardDNS1123Subdomain(value: string): string[] {
   const result = byteLength(value) > MAX_SUBDOMAIN_BYTES ? [maxCharactersMessage(MAX_SUBDOMAIN_BYTES)] : [];
   const text =
     "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character";
-  if (!RE.wildcard.test(value)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
+  if (!PATTERNS.wildcard.test(value)) result.push(regexError(text, WILDCARD_SUBDOMAIN, "*.example.com"));
   return result;
 }
 
@@ -147,7 +147,7 @@ function qualifiedPrefixErrors(prefix: string): string[] {
 /** Validates a `[prefix/]name`, as used for label keys, lowercased annotation keys, finalizers and resource names. */
 export function isQualifiedName(value: string): string[] {
   // A fast path for valid names without a prefix. It matters because one object can contain a hundred thousand names.
-  if (value.length <= MAX_LABEL_BYTES && RE.qualified.test(value)) return [];
+  if (value.length <= MAX_LABEL_BYTES && PATTERNS.qualified.test(value)) return [];
   const parts = value.split("/");
   if (parts.length > 2)
     return [
@@ -158,21 +158,21 @@ export function isQualifiedName(value: string): string[] {
   const name = parts[parts.length - 1];
   if (name === "") result.push(`name part ${MUST_BE_NON_EMPTY}`);
   else if (byteLength(name) > MAX_LABEL_BYTES) result.push(`name part ${maxBytesMessage(MAX_LABEL_BYTES)}`);
-  if (!RE.qualified.test(name)) result.push(`name part ${QUALIFIED_TEXT}`);
+  if (!PATTERNS.qualified.test(name)) result.push(`name part ${QUALIFIED_TEXT}`);
   return result;
 }
 
 export function isValidLabelValue(value: string): string[] {
-  if (value.length <= MAX_LABEL_BYTES && RE.labelValue.test(value)) return [];
+  if (value.length <= MAX_LABEL_BYTES && PATTERNS.labelValue.test(value)) return [];
   const result = byteLength(value) > MAX_LABEL_BYTES ? [maxBytesMessage(MAX_LABEL_BYTES)] : [];
   const text =
     "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
-  if (!RE.labelValue.test(value)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
+  if (!PATTERNS.labelValue.test(value)) result.push(regexError(text, LABEL_VALUE, "MyValue", "my_value", "12345"));
   return result;
 }
 
 export function isCIdentifier(value: string): string[] {
-  if (RE.cIdentifier.test(value)) return [];
+  if (PATTERNS.cIdentifier.test(value)) return [];
   const text =
     "a valid C identifier must start with alphabetic character or '_', followed by a string of alphanumeric characters or '_'";
   return [regexError(text, C_IDENTIFIER, "my_name", "MY_NAME", "MyName")];
@@ -196,12 +196,12 @@ export function isValidPortName(value: string): string[] {
 }
 
 export const isValidPercent = (value: string): string[] =>
-  RE.percent.test(value)
+  PATTERNS.percent.test(value)
     ? []
     : [regexError("a valid percent string must be a numeric string followed by an ending '%'", PERCENT, "1%", "93%")];
 
 export const isHTTPHeaderName = (value: string): string[] =>
-  RE.httpHeader.test(value)
+  PATTERNS.httpHeader.test(value)
     ? []
     : [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", HTTP_HEADER, "X-Header-Name")];
 
@@ -224,11 +224,12 @@ export function isRelaxedEnvVarName(value: string): string[] {
 
 export function isConfigMapKey(value: string): string[] {
   // A fast path for valid keys.
-  if (value.length <= MAX_SUBDOMAIN_BYTES && value[0] !== "." && RE.configMapKey.test(value)) return [];
+  if (value.length <= MAX_SUBDOMAIN_BYTES && value[0] !== "." && PATTERNS.configMapKey.test(value)) return [];
   const result: string[] = [];
   if (byteLength(value) > MAX_SUBDOMAIN_BYTES) result.push(maxCharactersMessage(MAX_SUBDOMAIN_BYTES));
   const text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
-  if (!RE.configMapKey.test(value)) result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
+  if (!PATTERNS.configMapKey.test(value))
+    result.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
   return [...result, ...dotErrors(value)];
 }
 
@@ -264,7 +265,7 @@ export function isDomainPrefixedPath(field: string, value: string): FieldError[]
   if (host === "" || path === "")
     return [invalid(field, value, 'must be a domain-prefixed path (such as "acme.io/foo")')];
   const errors = isDNS1123Subdomain(host).map((text) => invalid(field, host, text));
-  if (!RE.httpPath.test(path)) errors.push(invalid(field, path, regexError("Invalid path", HTTP_PATH)));
+  if (!PATTERNS.httpPath.test(path)) errors.push(invalid(field, path, regexError("Invalid path", HTTP_PATH)));
   return errors;
 }
 

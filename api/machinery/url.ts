@@ -129,10 +129,10 @@ function parse(text: string, { forRequest }: { forRequest: boolean }): GoURL {
   return { ...url, ...parseAuthority(scheme, authority), path: decode(rawPath), rawPath };
 }
 
-type Parsed = GoURL | { readonly error: string };
+type GoURLOrError = GoURL | { readonly error: string };
 
 /** Runs `read`, and turns a BadURL that it throws into an error result that quotes the URL. */
-function withURLInErrors(text: string, read: () => GoURL): Parsed {
+function withURLInErrors(text: string, read: () => GoURL): GoURLOrError {
   try {
     return read();
   } catch (error) {
@@ -142,7 +142,7 @@ function withURLInErrors(text: string, read: () => GoURL): Parsed {
 }
 
 /** Parses a URL, or returns Go's error. */
-export function parseURL(text: string): Parsed {
+export function parseURL(text: string): GoURLOrError {
   const [url, fragment = ""] = cut(text, "#");
   const parsed = withURLInErrors(url, () => parse(url, { forRequest: false }));
   if ("error" in parsed || fragment === "") return parsed;
@@ -150,7 +150,8 @@ export function parseURL(text: string): Parsed {
 }
 
 /** Parses a request's URL, which must be absolute and has no fragment. Source: net/url ParseRequestURI. */
-export const parseRequestURI = (text: string): Parsed => withURLInErrors(text, () => parse(text, { forRequest: true }));
+export const parseRequestURI = (text: string): GoURLOrError =>
+  withURLInErrors(text, () => parse(text, { forRequest: true }));
 
 /** Characters that a path may contain without escapes. */
 const PATH_CHARACTERS = "A-Za-z0-9\\-._~$&+,/:;=@";

@@ -82,9 +82,9 @@ export interface CycleState {
   /** The pod has a node selector or node affinity. */
   readonly selectsNodes: boolean;
   /** The pod has volumes that may need to be attached. */
-  readonly attaches: boolean;
+  readonly mayAttachVolumes: boolean;
   /** The pod refers to disks that other pods may use. */
-  readonly hasDisks: boolean;
+  readonly hasInlineDisks: boolean;
   readonly spread: SpreadState | undefined;
   readonly affinity: AffinityState | undefined;
   /** The pod's ResourceClaims; none for most pods. */
@@ -138,8 +138,8 @@ export function preFilter(
     claims,
     volumes: mayAttachVolumes ? withCache(context.volumes) : context.volumes,
     selectsNodes: pod.spec.nodeSelector !== undefined || pod.spec.affinity?.nodeAffinity !== undefined,
-    attaches: mayAttachVolumes,
-    hasDisks: inlineDisks(pod).length > 0,
+    mayAttachVolumes,
+    hasInlineDisks: inlineDisks(pod).length > 0,
     spread,
     affinity,
     devices,
@@ -227,7 +227,7 @@ function filterByPortsAndResources(state: CycleState, node: NodeInfo): Rejection
 }
 
 function filterByVolumeRestrictions(state: CycleState, node: NodeInfo): Rejection | undefined {
-  if (state.hasDisks && hasDiskConflict(state.info.pod, node.pods.values()))
+  if (state.hasInlineDisks && hasDiskConflict(state.info.pod, node.pods.values()))
     return resolvableRejection("VolumeRestrictions", "node(s) had no available disk");
   if (state.claims?.conflicts)
     return resolvableRejection(
@@ -238,7 +238,7 @@ function filterByVolumeRestrictions(state: CycleState, node: NodeInfo): Rejectio
 }
 
 function filterByVolumeLimits(state: CycleState, node: NodeInfo, features: Features): Rejection | undefined {
-  if (!state.attaches) return undefined;
+  if (!state.mayAttachVolumes) return undefined;
   const { info, volumes } = state;
   const missingDriver = features.VolumeLimitScaling && findMissingDriver(info.pod, node, volumes);
   if (missingDriver)

@@ -139,7 +139,7 @@ function explainPendingClaim(
 export function explainVolume(volume: PersistentVolume, action: VolumeAction): DecisionStatement | undefined {
   const about = volumeRef(volume.metadata.name ?? "");
   const { claimRef: ref, persistentVolumeReclaimPolicy: policy } = volume.spec;
-  const key = ref ? `${ref.namespace}/${ref.name}` : "";
+  const claimKey = ref ? `${ref.namespace}/${ref.name}` : "";
   switch (action.do) {
     case "phase":
       if (action.phase === "Bound") return undefined;
@@ -153,9 +153,9 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
       return {
         about,
         state: NOT_BOUND,
-        because: say`it is reserved for claim ${key}, which is not bound to it`,
+        because: say`it is reserved for claim ${claimKey}, which is not bound to it`,
         rule: "spec.claimRef",
-        waitsFor: [claimRef(key)],
+        waitsFor: [claimRef(claimKey)],
         unblocks: say`that claim exists and matches`,
       };
     case "mismatch":
@@ -164,14 +164,14 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
         state: NOT_BOUND,
         because: verbatim(action.onVolume.message),
         rule: "volumeMode",
-        waitsFor: [claimRef(key)],
+        waitsFor: [claimRef(claimKey)],
         unblocks: say`claim and volume have the same volumeMode`,
       };
     case "sync-claim":
     case "unbind":
       return undefined;
     case "reclaim": {
-      const because = say`claim ${key}, which it was bound to, is deleted`;
+      const because = say`claim ${claimKey}, which it was bound to, is deleted`;
       const rule = `persistentVolumeReclaimPolicy ${policy}`;
       if (volume.status?.phase === "Failed")
         return {

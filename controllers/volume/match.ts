@@ -109,17 +109,17 @@ export function findBestMatch(
   volumes: readonly PersistentVolume[],
   delayBinding: boolean,
 ): PersistentVolume | undefined {
-  const groups = new Map<string, PersistentVolume[]>();
+  const volumesByAccessModes = new Map<string, PersistentVolume[]>();
   for (const volume of volumes) {
     if (!hasAccessModes(claim, volume)) continue;
     const modes = [...new Set(volume.spec.accessModes ?? [])].sort().join(",");
-    const group = groups.get(modes);
+    const group = volumesByAccessModes.get(modes);
     if (group) group.push(volume);
-    else groups.set(modes, [volume]);
+    else volumesByAccessModes.set(modes, [volume]);
   }
 
   const countModes = (modes: string): number => modes.split(",").length;
-  const ordered = [...groups].sort(([a], [b]) => countModes(a) - countModes(b) || (a < b ? -1 : 1));
+  const ordered = [...volumesByAccessModes].sort(([a], [b]) => countModes(a) - countModes(b) || (a < b ? -1 : 1));
   for (const [, group] of ordered) {
     const found = findMatchingVolume(claim, group, { delayBinding });
     if (found) return found;

@@ -25,7 +25,7 @@ export interface GetRequest {
   readonly fields?: string;
 }
 
-const FLAGS: Readonly<Record<string, (value: string) => Partial<GetRequest>>> = {
+const FLAGS_WITH_VALUE: Readonly<Record<string, (value: string) => Partial<GetRequest>>> = {
   "-n": (namespace) => ({ namespace }),
   "--namespace": (namespace) => ({ namespace }),
   "-l": (labels) => ({ labels }),
@@ -56,7 +56,8 @@ export function parseGetArgs(text: string): GetRequest | undefined {
     const { flag, value } = splitFlag(word);
     if (word === "-A" || word === "--all-namespaces") Object.assign(request, { everywhere: true });
     else if (!word.startsWith("-")) positionals.push(...word.split("/"));
-    else if (Object.hasOwn(FLAGS, flag)) Object.assign(request, FLAGS[flag](value ?? words.shift() ?? ""));
+    else if (Object.hasOwn(FLAGS_WITH_VALUE, flag))
+      Object.assign(request, FLAGS_WITH_VALUE[flag](value ?? words.shift() ?? ""));
     else return undefined;
   }
 
@@ -66,13 +67,13 @@ export function parseGetArgs(text: string): GetRequest | undefined {
   return { ...request, type, ...(name ? { name } : {}) };
 }
 
-const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+const DISCOVERY_MEDIA_TYPE = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 /** Returns all resources that can be listed, in the order in which kubectl searches them for a name. */
 async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
   const kinds: ServedKind[] = [];
   for (const root of ["/api", "/apis"]) {
-    const { body } = await api.ask("GET", root, undefined, undefined, DISCOVERY);
+    const { body } = await api.ask("GET", root, undefined, undefined, DISCOVERY_MEDIA_TYPE);
     for (const { metadata, versions } of body.items ?? []) {
       for (const { version, resources = [] } of versions) {
         for (const { resource, singularResource, shortNames, scope, responseKind } of resources)

@@ -18,7 +18,11 @@ export interface NegotiatedMediaType {
   readonly pretty?: boolean;
 }
 
-const MEDIA: readonly MediaType[] = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
+const MEDIA_TYPES: readonly MediaType[] = [
+  "application/json",
+  "application/yaml",
+  "application/vnd.kubernetes.protobuf",
+];
 const TRANSFORMS: ReadonlySet<string> = new Set(["Table", "PartialObjectMetadata", "PartialObjectMetadataList"]);
 
 /** The response formats that an endpoint supports. */
@@ -57,7 +61,7 @@ const restrictionsKey = ({
 }: EndpointRestrictions): number =>
   +transforms + 2 * +protobuf + 4 * +tables + 8 * +routed + 16 * +watchable + 32 * +plain;
 
-const STREAMS = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
+const WATCH_MEDIA_TYPES = ["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"];
 
 /**
  * Builds the 406 that upstream's router returns if a route produces none of the accepted media types. Source:
@@ -76,22 +80,22 @@ export function negotiate(header: string | undefined, options: EndpointRestricti
   const variant = restrictionsKey(options);
   if (cached[variant]) return cached[variant];
 
-  let produces: readonly string[] = MEDIA;
-  if (options.watchable) produces = [...MEDIA, ...STREAMS];
-  else if (options.plain) produces = ["text/plain", ...MEDIA];
+  let produces: readonly string[] = MEDIA_TYPES;
+  if (options.watchable) produces = [...MEDIA_TYPES, ...WATCH_MEDIA_TYPES];
+  else if (options.plain) produces = ["text/plain", ...MEDIA_TYPES];
   if (options.routed !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
 
   const accepted = selectMediaType(header, options);
-  if (!accepted) throw notAcceptable(MEDIA);
+  if (!accepted) throw notAcceptable(MEDIA_TYPES);
   cached[variant] = accepted;
   if (cache.size < MAX_CACHED_HEADERS) cache.set(header, cached);
   return accepted;
 }
 
 /** Returns the supported media types that an Accept clause matches. */
-function matchAny({ type, subtype }: AcceptClause): readonly MediaType[] {
-  if (type === "*" && subtype === "*") return MEDIA;
-  return MEDIA.filter((media) => {
+function matchingMediaTypes({ type, subtype }: AcceptClause): readonly MediaType[] {
+  if (type === "*" && subtype === "*") return MEDIA_TYPES;
+  return MEDIA_TYPES.filter((media) => {
     const [mediaType, mediaSubtype] = media.split("/");
     return type === mediaType && (subtype === mediaSubtype || subtype === "*");
   });
@@ -130,7 +134,7 @@ function selectMediaType(header: string, restrictions: EndpointRestrictions): Ne
     // Asking for a server version is not supported.
     if (serverVersion) continue;
     const pretty = clause.params.pretty === "1" ? { pretty: true } : {};
-    for (const mediaType of matchAny(clause)) {
+    for (const mediaType of matchingMediaTypes(clause)) {
       if (stream && !supportsStream(mediaType, stream)) continue;
       const selected = selectRepresentation(mediaType, clause, restrictions);
       if (selected) return { ...selected, ...pretty };
@@ -147,7 +151,7 @@ function selectMediaType(header: string, restrictions: EndpointRestrictions): Ne
 export function negotiateAggregated(header: string | undefined): NegotiatedMediaType | undefined {
   if (!header?.includes("APIGroupDiscoveryList")) return undefined;
   for (const clause of parseAccept(header)) {
-    const [mediaType] = matchAny(clause);
+    const [mediaType] = matchingMediaTypes(clause);
     if (!mediaType) continue;
     const { as: kind, g: group, v: version } = clause.params;
     if (kind === "APIGroupDiscoveryList" && group === "apidiscovery.k8s.io" && version === "v2")

@@ -173,10 +173,10 @@ export function expandedVolume(
   volume: PersistentVolume,
   size: string,
   oldCapacity: string,
-  nodeExpansion: boolean,
+  needsNodeExpansion: boolean,
 ): PersistentVolume {
   const grown = { ...volume, spec: { ...volume.spec, capacity: { ...volume.spec.capacity, storage: size } } };
-  if (!nodeExpansion || hasAnnotation(volume, PRE_RESIZE_CAPACITY)) return grown;
+  if (!needsNodeExpansion || hasAnnotation(volume, PRE_RESIZE_CAPACITY)) return grown;
   return {
     ...grown,
     metadata: { ...grown.metadata, annotations: { ...grown.metadata.annotations, [PRE_RESIZE_CAPACITY]: oldCapacity } },
@@ -188,8 +188,8 @@ export function clearPreResizeCapacity(
   volume: PersistentVolume,
   claim: PersistentVolumeClaim,
 ): PersistentVolume | undefined {
-  const complete = amount(claimCapacity(claim)) >= amount(volumeCapacity(volume));
-  return complete && hasAnnotation(volume, PRE_RESIZE_CAPACITY)
+  const isComplete = amount(claimCapacity(claim)) >= amount(volumeCapacity(volume));
+  return isComplete && hasAnnotation(volume, PRE_RESIZE_CAPACITY)
     ? withoutAnnotation(volume, PRE_RESIZE_CAPACITY)
     : undefined;
 }

@@ -261,7 +261,7 @@ function applyItemDirectives(
   mergeKey: string,
 ): { live: PatchDocument[]; patchItems: PatchDocument[] } {
   const deletedKeys = new Set<unknown>();
-  let replace = false;
+  let replacesList = false;
   const withoutDirectives: PatchDocument[] = [];
   for (const item of patch) {
     if (!Object.hasOwn(item, DIRECTIVE)) {
@@ -273,7 +273,7 @@ function applyItemDirectives(
       if (!Object.hasOwn(item, mergeKey)) throw missingMergeKeyError(item, mergeKey);
       deletedKeys.add(item[mergeKey]);
     } else if (directive === "replace") {
-      replace = true;
+      replacesList = true;
     } else if (directive === "merge") {
       throw bareError("merging lists cannot yet be specified in the patch");
     } else {
@@ -281,7 +281,7 @@ function applyItemDirectives(
     }
   }
 
-  if (replace) return { live: withoutDirectives, patchItems: [] };
+  if (replacesList) return { live: withoutDirectives, patchItems: [] };
   const isDeleted = (item: PatchDocument): boolean => Object.hasOwn(item, mergeKey) && deletedKeys.has(item[mergeKey]);
   const live = deletedKeys.size > 0 ? original.filter((item) => !isDeleted(item)) : original;
   return { live, patchItems: withoutDirectives };

@@ -154,7 +154,7 @@ const rounded = (value: number): number => Math.round(value * 100) / 100;
  * is stretched on screen so that the lines meet their cards.
  */
 export function buildStrokes(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {
-  const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);
+  const strokesByGap: MapStroke[][] = Array.from({ length: columns }, () => []);
   for (const line of lines) {
     const { from, to } = line;
     const startY = rounded(from.middle);
@@ -164,7 +164,7 @@ export function buildStrokes(lines: readonly MapLine[], columns: number): readon
       from.column === to.column
         ? `M0 ${startY}C70 ${startY} 70 ${endY} 0 ${endY}`
         : `M0 ${startY}C50 ${startY} 50 ${endY} 100 ${endY}`;
-    tracks[from.column]?.push({ id: `${from.id} ${to.id}`, path, line });
+    strokesByGap[from.column]?.push({ id: `${from.id} ${to.id}`, path, line });
   }
-  return tracks;
+  return strokesByGap;
 }

@@ -31,7 +31,7 @@ const presentFields = (schema: JSONSchemaProps): string[] =>
     .filter(([field, value]) => isSet(value) || (value === 0 && field !== "type"))
     .map(([field]) => field);
 
-const UNSUPPORTED = new Set([
+const UNSUPPORTED_FIELDS = new Set([
   "id",
   "$schema",
   "$ref",
@@ -43,7 +43,7 @@ const UNSUPPORTED = new Set([
 
 /** Whether an unsupported field is in use. An empty map counts as unused, except in `additionalItems`. */
 function isUnsupported(field: string, value: unknown): boolean {
-  if (!UNSUPPORTED.has(field)) return false;
+  if (!UNSUPPORTED_FIELDS.has(field)) return false;
   if (typeof value === "object" && value !== null && field !== "additionalItems") return Object.keys(value).length > 0;
   return value !== undefined && value !== "";
 }
@@ -123,8 +123,8 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
 
   if (allowsIntOrString(schema)) validateIntOrString(schema, path, errors);
   validateValueValidation(schema, path, errors, {
-    skipAnyOf: isIntOrString(schema.anyOf),
-    skipFirstAnyOf: isIntOrString(schema.allOf?.[0]?.anyOf),
+    skipAnyOf: isIntOrStringUnion(schema.anyOf),
+    skipFirstAnyOf: isIntOrStringUnion(schema.allOf?.[0]?.anyOf),
   });
   validateDeclaredType(schema, level, path, errors);
   if (level === "root" || isEmbeddedResource(schema)) validateResourceFields(schema, level, path, errors);
@@ -205,12 +205,12 @@ const KEPT_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-k
  * Whether `anyOf` lists exactly the types integer and string. This is the only `anyOf` that may contain types. Upstream
  * compares the structural form with reflect.DeepEqual, which distinguishes an empty list from a missing one.
  */
-const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
+const isIntOrStringUnion = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
   anyOf?.length === 2 &&
   anyOf.every(
     (schema, i) =>
       schema.type === ["integer", "string"][i] &&
-      presentFields(schema).every((field) => field === "type" || UNSUPPORTED.has(field)) &&
+      presentFields(schema).every((field) => field === "type" || UNSUPPORTED_FIELDS.has(field)) &&
       KEPT_EMPTY.every((field) => schema[field] === undefined),
   );
 

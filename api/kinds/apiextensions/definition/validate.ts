@@ -288,14 +288,14 @@ function schemaErrors(schema: JSONSchemaProps, schemaPath: string, options: Sche
  * only against the schema of `status`.
  */
 function validateRootWithStatus(schema: JSONSchemaProps, path: string): FieldError[] {
-  for (const [goName, json, zero] of SCHEMA_FIELDS) {
-    const value = (schema as Record<string, unknown>)[json];
+  for (const [goName, jsonName, zeroValue] of SCHEMA_FIELDS) {
+    const value = (schema as Record<string, unknown>)[jsonName];
     if (goName === "Type" && value && value !== "object") {
       const text =
         'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
       return [invalid(`${path}.type`, value, text)];
     }
-    if (value === undefined || value === zero || ALLOWED_AT_ROOT.includes(goName)) continue;
+    if (value === undefined || value === zeroValue || ALLOWED_AT_ROOT.includes(goName)) continue;
     const text = `only [${ALLOWED_AT_ROOT.join(" ")}] fields are allowed at the root of the schema if the status subresource is enabled`;
     return [invalid(path, printSchema(schema), text)];
   }

@@ -1,12 +1,12 @@
 /** Walks nested schemas. Source: apiextensions-apiserver pkg/apis/apiextensions/validation SchemaHas. */
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 
-const SCALARS = new Set<unknown>(["string", "integer", "number", "boolean"]);
+const SCALAR_TYPES = new Set<unknown>(["string", "integer", "number", "boolean"]);
 const UNVALIDATED_FIELDS = new Set("description type format title enum minimum maximum minLength maxLength".split(" "));
 
 /** Whether a schema is a scalar with nothing to validate. This fast path covers most schemas. */
 export function isPlain(schema: JSONSchemaProps): boolean {
-  if (!SCALARS.has(schema.type)) return false;
+  if (!SCALAR_TYPES.has(schema.type)) return false;
   for (const field in schema) if (!UNVALIDATED_FIELDS.has(field)) return false;
   return true;
 }
@@ -14,9 +14,9 @@ export function isPlain(schema: JSONSchemaProps): boolean {
 type SchemaPredicate = (schema: JSONSchemaProps) => boolean;
 
 // The fields that hold nested schemas: a list of them, a map of them, or a single one.
-const LISTS = ["allOf", "anyOf", "oneOf"] as const;
-const MAPS = ["properties", "patternProperties", "definitions", "dependencies"] as const;
-const SINGLE = ["not", "additionalProperties", "additionalItems"] as const;
+const SCHEMA_LIST_FIELDS = ["allOf", "anyOf", "oneOf"] as const;
+const SCHEMA_MAP_FIELDS = ["properties", "patternProperties", "definitions", "dependencies"] as const;
+const SINGLE_SCHEMA_FIELDS = ["not", "additionalProperties", "additionalItems"] as const;
 
 /**
  * Whether a schema or any schema nested in it passes `test`. A large CRD has tens of thousands of schemas, so the walk
@@ -32,14 +32,14 @@ function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
     : items && hasSchema(items, test);
   if (isInItems) return true;
 
-  for (const field of LISTS) {
+  for (const field of SCHEMA_LIST_FIELDS) {
     if (schema[field]?.some((subschema) => hasSchema(subschema, test))) return true;
   }
-  for (const field of SINGLE) {
+  for (const field of SINGLE_SCHEMA_FIELDS) {
     const child = schema[field];
     if (typeof child === "object" && child !== null && hasSchema(child, test)) return true;
   }
-  for (const field of MAPS) {
+  for (const field of SCHEMA_MAP_FIELDS) {
     const map = schema[field];
     for (const name in map) {
       const child = map[name];

@@ -108,7 +108,7 @@ function parseQuotedString(text: string): ParsedJsonPathSegment {
   const quote = text[0];
   let end = 1;
   while (text[end] !== quote || text[end - 1] === "\\") end++;
-  return { steps: [constantStep(unquoted(text.slice(1, end)))], rest: text.slice(end + 1) };
+  return { steps: [constantStep(resolveEscapes(text.slice(1, end)))], rest: text.slice(end + 1) };
 }
 
 /** Returns the step for a number, a boolean or a template keyword. */
@@ -119,7 +119,7 @@ function bareWordStep(word: string): JsonPathStep {
   return alwaysFail;
 }
 
-const unquoted = (text: string): string =>
+const resolveEscapes = (text: string): string =>
   text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
 
 /** A step that always fails. Used for template keywords such as `range`, which a plain path cannot contain. */

@@ -6,10 +6,10 @@ import { jsonKind } from "../../go-fmt.js";
 import type { ReadMetadata } from "./embedded.js";
 import { isMap } from "./values.js";
 
-const LISTS: ReadonlySet<string> = new Set(["ownerReferences", "finalizers", "managedFields"]);
-const NUMBERS: ReadonlySet<string> = new Set(["generation", "deletionGracePeriodSeconds"]);
+const LIST_FIELDS: ReadonlySet<string> = new Set(["ownerReferences", "finalizers", "managedFields"]);
+const NUMBER_FIELDS: ReadonlySet<string> = new Set(["generation", "deletionGracePeriodSeconds"]);
 
-const TEXTS: ReadonlySet<string> = new Set([
+const STRING_FIELDS: ReadonlySet<string> = new Set([
   "name",
   "generateName",
   "namespace",
@@ -34,9 +34,9 @@ function validateStringMap(field: string, value: unknown): string | undefined {
 function validateFieldType(field: string, value: unknown): string | undefined {
   if (value === null || value === undefined) return undefined;
   if (field === "labels" || field === "annotations") return validateStringMap(field, value);
-  if (LISTS.has(field) && !Array.isArray(value)) return fieldTypeError(value, field, "[]string");
-  if (NUMBERS.has(field) && typeof value !== "number") return fieldTypeError(value, field, "int64");
-  if (TEXTS.has(field) && typeof value !== "string") return fieldTypeError(value, field, "string");
+  if (LIST_FIELDS.has(field) && !Array.isArray(value)) return fieldTypeError(value, field, "[]string");
+  if (NUMBER_FIELDS.has(field) && typeof value !== "number") return fieldTypeError(value, field, "int64");
+  if (STRING_FIELDS.has(field) && typeof value !== "string") return fieldTypeError(value, field, "string");
   return undefined;
 }
 

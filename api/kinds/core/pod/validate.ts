@@ -18,7 +18,7 @@ import { validateOnlyAddedTolerations, validateOnlyDeletedSchedulingGates } from
 import { validatePodSpec } from "./spec.js";
 import { cacheBySpec } from "./spec-cache.js";
 
-const UPDATABLE = [
+const UPDATABLE_FIELDS_TEXT = [
   "`spec.containers[*].image`",
   "`spec.initContainers[*].image`",
   "`spec.activeDeadlineSeconds`",
@@ -132,7 +132,7 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
  * Validates changes to the node selector and required node affinity, which a pod with scheduling gates may narrow. Then
  * undoes those changes in `revertedSpec`, so that the caller's comparison with the old spec ignores them.
  */
-function validateGatedChanges(revertedSpec: PodSpec, old: PodSpec): FieldError[] {
+function validateAndRevertGatedChanges(revertedSpec: PodSpec, old: PodSpec): FieldError[] {
   const errors: FieldError[] = [];
   if (!internalEqual(STRING_MAP, revertedSpec.nodeSelector, old.nodeSelector)) {
     const selector = revertedSpec.nodeSelector ?? {};
@@ -238,11 +238,14 @@ function validateImmutableFields(spec: PodSpec, old: PodSpec, release: Release):
   const fixesNegativeGracePeriod =
     (old.terminationGracePeriodSeconds ?? 0) < 0 && spec.terminationGracePeriodSeconds === 1;
   if (fixesNegativeGracePeriod) revertedSpec.terminationGracePeriodSeconds = old.terminationGracePeriodSeconds;
-  const errors = old.schedulingGates?.length ? validateGatedChanges(revertedSpec, old) : [];
+  const errors = old.schedulingGates?.length ? validateAndRevertGatedChanges(revertedSpec, old) : [];
   if (internalEqual("PodSpec", revertedSpec, old)) return errors;
 
   const diff = internalDiff("PodSpec", old, revertedSpec, release);
-  return [...errors, forbidden("spec", `pod updates may not change fields other than ${UPDATABLE}\n${diff}`)];
+  return [
+    ...errors,
+    forbidden("spec", `pod updates may not change fields other than ${UPDATABLE_FIELDS_TEXT}\n${diff}`),
+  ];
 }
 
 /**
