@@ -56,7 +56,8 @@ const FAULT_SEED = 0x666c74;
 const DEFAULT_MAX_PODS = 200_000;
 
 /** The user and the field manager of the API server's own client. */
-const [LOOPBACK_USER, LOOPBACK_USER_AGENT] = ["system:apiserver", "kube-apiserver"];
+const LOOPBACK_USER = "system:apiserver";
+const LOOPBACK_USER_AGENT = "kube-apiserver";
 
 /**
  * The maximum retry delay at the "brisk" pace, so that a user who has fixed a problem does not wait for minutes. It
@@ -65,8 +66,8 @@ const [LOOPBACK_USER, LOOPBACK_USER_AGENT] = ["system:apiserver", "kube-apiserve
 const BRISK_RETRY_MS = 1000;
 
 /**
- * Locates the bundled replica script in `dist`. Returns undefined when mockube runs from source, where the script does
- * not exist.
+ * Locates the script in `dist` for the replica, a second API server that decides large writes in a worker thread.
+ * Returns undefined when mockube runs from source, where the script does not exist.
  */
 function replicaScript(): string | undefined {
   const file = fileURLToPath(new URL("../cluster/replica.js", import.meta.url));
@@ -145,48 +146,40 @@ function createClusterApiServer(
   });
 }
 
-/** Creates the control plane. No controller runs yet, and the API server does not listen yet. */
-export function createControlPlane(
+/** Creates the issuer of service account tokens. Their times are on the credential clock, not on the cluster's. */
+function createClusterTokens(
   config: SharedClusterConfig,
-  planeOptions: ControlPlaneOptions,
-  shutdown: ShutdownStack,
-): ControlPlane {
-  const { options, log, ranges, runs, credentials } = config;
-  const { store, clock, folder, seed, ensureStarted = async () => {} } = planeOptions;
-  const random = seededRandom(seed);
+  { store, clock }: ControlPlaneOptions,
+  getClient: () => Client,
+): ServiceAccountTokens {
   const credentialTime = credentialClock(clock);
-  const issuer = createTokens({ store, now: credentialTime.now, track: trackTokens(() => client), ...config.tokens });
-  const tokens: ServiceAccountTokens = {
+  const issuer = createTokens({ store, now: credentialTime.now, track: trackTokens(getClient), ...config.tokens });
+  return {
     ...issuer,
     grant: (account, bound, terms) =>
       issuer.grant(account, bound, { ...terms, now: credentialTime.fromClusterTime(terms.now) }),
   };
-  const usage = createUsage(options.pace ?? "instant", () => informers);
-  const heartbeats = new Heartbeats();
-  const server = createClusterApiServer(config, planeOptions, {
-    random,
-    tokens,
-    usage,
-    heartbeats,
-    pods: () => pods?.serving,
+}
+
+/** Creates the controls for moving the cluster's clock, if that clock is manual. */
+function createTimeControls(
+  { clock, store, onClockMoved }: ControlPlaneOptions,
+  activity: ControlPlane["context"]["activity"],
+): ControlPlane["time"] {
+  if (!isManual(clock)) return undefined;
+  return manualTime(clock, activity, {
+    onMoved: onClockMoved,
+    follow: (onChange) => watchRelevantChanges(store, onChange),
   });
-  shutdown.add(() => server.stop());
-  const { services } = server;
-  // The parts depend on each other. Closures such as `() => client` defer each reference until that part exists.
-  const activity = createActivity(ensureStarted);
-  const { waitForComponents, waitForQuiet } = createStartupGates(
-    planeOptions,
-    activity,
-    (uid) => pods?.kubelet.inside.hasSynced(uid) !== false,
-  );
-  const time = isManual(clock)
-    ? manualTime(clock, activity, {
-        onMoved: planeOptions.onClockMoved,
-        follow: (onChange) => watchRelevantChanges(store, onChange),
-      })
-    : undefined;
+}
+
+/**
+ * Creates the API server's own client, whose requests pass through auditing and fault injection. `rawClient` bypasses
+ * both.
+ */
+function createLoopbackClient({ services }: ApiServer, { store, seed, audit }: ControlPlaneOptions) {
   const auditBroadcaster = new AuditBroadcaster();
-  if (planeOptions.audit) auditBroadcaster.subscribe(planeOptions.audit);
+  if (audit) auditBroadcaster.subscribe(audit);
   const externalAudit = new AuditBroadcaster(auditBroadcaster);
   const faults = createFaults(
     services.kinds,
@@ -201,9 +194,108 @@ export function createControlPlane(
     LOOPBACK_USER,
     LOOPBACK_USER_AGENT,
   );
+  return { client, rawClient, faults, auditBroadcaster, externalAudit };
+}
+
+/** The parts of the control plane that the simulated pods use. */
+interface SimulatedPodsParts
+  extends Pick<ControlPlane, "server" | "tokens" | "informers">,
+    Pick<ControlPlane["context"], "activity" | "journal"> {
+  readonly usage: ReturnType<typeof createUsage>;
+  readonly startupGates: ReturnType<typeof createStartupGates>;
+  readonly skipHistory: SkipHistory;
+  /** Returns the whole control plane, which is complete only after the pods are created. */
+  getPlane(): ControlPlane;
+}
+
+function createClusterPods(
+  config: SharedClusterConfig,
+  { store, clock, folder, seed }: ControlPlaneOptions,
+  parts: SimulatedPodsParts,
+): SimulatedPods {
+  const { options, ranges } = config;
+  const { server, tokens, informers, activity, journal, usage, skipHistory, getPlane } = parts;
+  const { waitForComponents, waitForQuiet } = parts.startupGates;
+  return createSimulatedPods({
+    clock,
+    activity,
+    journal,
+    waitForComponents,
+    waitForQuiet,
+    folder,
+    isFolderLost: () => store.findLoss?.() !== undefined,
+    clusterIPs: ranges.clusterIPs,
+    dns: () => getPlane().dns,
+    dnsStarted: () => getPlane().dnsStarted,
+    api: () => getPlane().apiListener,
+    access: {
+      authenticator: server.authenticator,
+      authorizer: server.services.authorizer,
+      secure: (connection, kubelet) => config.tlsTerminator().acceptInProcess(connection, kubelet),
+    },
+    informers: () => informers,
+    token: tokens.forPod,
+    usage,
+    random: seededRandom(seed ^ PROXY_SEED),
+    pace: options.pace ?? "instant",
+    images: options.images ?? "known",
+    programs: options.programs,
+    strict: options.strict,
+    containerMode: options.containers,
+    isSecretUnknown: (namespace, name) =>
+      options.placeholderSecrets === true && skipHistory.isSecretUnknown(namespace, name),
+    onSkip(pod, container, skip) {
+      // In strict mode, an unsimulated command fails instead of being skipped, so only "opaque" skips are recorded.
+      if (!options.strict || skip.source === "opaque") skipHistory.record(pod, container, skip);
+    },
+    programMemory: options.programMemory,
+    shortestStopMs: options.shortestStopMs ?? 0,
+  });
+}
+
+/**
+ * Creates the control plane. No controller runs yet, and the API server does not listen yet. The parts depend on each
+ * other, so closures such as `() => client` defer a reference until that part exists.
+ */
+export function createControlPlane(
+  config: SharedClusterConfig,
+  planeOptions: ControlPlaneOptions,
+  shutdown: ShutdownStack,
+): ControlPlane {
+  const { options, log, runs, credentials } = config;
+  const { store, clock, folder, seed, ensureStarted = async () => {} } = planeOptions;
+  const random = seededRandom(seed);
+
+  // The API server.
+  const tokens = createClusterTokens(config, planeOptions, (): Client => client);
+  const usage = createUsage(options.pace ?? "instant", () => informers);
+  const heartbeats = new Heartbeats();
+  const server = createClusterApiServer(config, planeOptions, {
+    random,
+    tokens,
+    usage,
+    heartbeats,
+    pods: () => pods?.serving,
+  });
+  shutdown.add(() => server.stop());
+  const { services } = server;
+
+  // Waiting for the components, and moving time.
+  const activity = createActivity(ensureStarted);
+  const startupGates = createStartupGates(
+    planeOptions,
+    activity,
+    (uid) => pods?.kubelet.inside.hasSynced(uid) !== false,
+  );
+  const time = createTimeControls(planeOptions, activity);
+
+  // The clients and informers.
+  const { client, rawClient, faults, auditBroadcaster, externalAudit } = createLoopbackClient(server, planeOptions);
   const recordingOptions = resolveRecordingOptions(options.requests);
   const informers = createInformers(services, planeOptions.deferredStart?.initialSync);
   shutdown.add(() => informers.stop());
+
+  // The data for `mockube check` and `mockube why`.
   const journal = createJournal(clock);
   const skipHistory = new SkipHistory({
     folder: path.join(folder, "logs"),
@@ -225,44 +317,23 @@ export function createControlPlane(
     still: time !== undefined && !isSkipping(clock),
     refused: async (service) => (pods ? explainClosedPorts(informers, pods.serving.connect, service) : []),
   });
-  const pods: SimulatedPods | undefined = !runs("kubelet")
-    ? undefined
-    : createSimulatedPods({
-        clock,
-        activity,
-        journal,
-        waitForComponents,
-        waitForQuiet,
-        folder,
-        isFolderLost: () => store.findLoss?.() !== undefined,
-        clusterIPs: ranges.clusterIPs,
-        dns: () => plane.dns,
-        dnsStarted: () => plane.dnsStarted,
-        api: () => plane.apiListener,
-        access: {
-          authenticator: server.authenticator,
-          authorizer: services.authorizer,
-          secure: (connection, kubelet) => config.tlsTerminator().acceptInProcess(connection, kubelet),
-        },
-        informers: () => informers,
-        token: tokens.forPod,
-        usage,
-        random: seededRandom(seed ^ PROXY_SEED),
-        pace: options.pace ?? "instant",
-        images: options.images ?? "known",
-        programs: options.programs,
-        strict: options.strict,
-        containerMode: options.containers,
-        isSecretUnknown: (namespace, name) =>
-          options.placeholderSecrets === true && skipHistory.isSecretUnknown(namespace, name),
-        onSkip(pod, container, skip) {
-          // In strict mode, an unsimulated command fails instead of being skipped, so only "opaque" skips are recorded.
-          if (!options.strict || skip.source === "opaque") skipHistory.record(pod, container, skip);
-        },
-        programMemory: options.programMemory,
-        shortestStopMs: options.shortestStopMs ?? 0,
-      });
+
+  const podParts: SimulatedPodsParts = {
+    server,
+    tokens,
+    informers,
+    activity,
+    journal,
+    usage,
+    startupGates,
+    skipHistory,
+    getPlane: () => plane,
+  };
+  const pods: SimulatedPods | undefined = runs("kubelet")
+    ? createClusterPods(config, planeOptions, podParts)
+    : undefined;
   shutdown.add(() => pods?.stop());
+
   let controlRoutes: ControlRoutes | undefined;
   const plane: ControlPlane = {
     ...planeOptions,
@@ -301,7 +372,7 @@ export function createControlPlane(
       longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     time,
-    why: (...args) => waitForComponents().then(() => explain(...args)),
+    why: (...args) => startupGates.waitForComponents().then(() => explain(...args)),
     checkContext,
     volumesDir: path.join(folder, "volumes"),
     pods,

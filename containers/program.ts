@@ -140,9 +140,12 @@ export interface Child {
 
 export interface ProcessInfo {
   readonly pid: number;
+  /** The parent's process ID. */
   readonly parent: number;
+  /** The process group ID. */
   readonly group: number;
   readonly args: readonly string[];
+  /** What `ps` and `/proc` show instead of the command line, if the program sets it. */
   readonly title?: string;
   readonly env: ReadonlyMap<string, string>;
   readonly uid: number;

@@ -1,5 +1,5 @@
 /** The container runtime for the kubelet: makes containers from images and starts their programs. */
-import type { Containers } from "./container.js";
+import type { CommandContext, Containers, ProgramActivity } from "./container.js";
 import { Disks } from "./files/disks.js";
 import { folderVolume } from "./files/mounts.js";
 import { FileQuota } from "./files/quota.js";
@@ -52,6 +52,31 @@ const ENTRY_BYTES = 512;
 
 const noopTracker: KernelOptions["work"] = { begin() {}, end() {} };
 
+/**
+ * Decides when a container's command must be started. Returns "waits" for a command that only idles, "acts" for one
+ * that must be started now, and "none" for one that is not simulated.
+ */
+function classifyStartup(
+  image: Image,
+  commandLine: readonly string[],
+  { places = [], restriction }: CommandContext,
+  isStrict: boolean,
+): ProgramActivity {
+  const mountPaths = places.map(({ mountPath }) => mountPath);
+  const activity = classifyCommand(image, commandLine, mountPaths);
+  const { settings: settingsFolder, main: userProgram } = image;
+
+  if (activity === "waits") {
+    // An idle server normally starts on first access. Start it now if it may fail, because its configuration is
+    // mounted or it lacks write access.
+    if (settingsFolder && mountPaths.some((path) => `${path}/`.startsWith(`${settingsFolder}/`))) return "acts";
+    if (image.writes && restriction && !mayWrite(image, restriction)) return "acts";
+  }
+  // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
+  // replaces it.
+  return activity === "none" && (isStrict || userProgram) ? "acts" : activity;
+}
+
 /** Creates the container runtime that all nodes of a cluster share. */
 export function createContainers({
   time,
@@ -74,33 +99,20 @@ export function createContainers({
     checkpointHandlers: new Set<() => void>(),
     killsSingleProcess: laptop !== undefined,
   };
+
   const openDisks = (): Disks => new Disks(state, () => time.now(), undefined, isFolderLost);
   let disks = openDisks();
   let pidNamespaces = new PidNamespaces(() => time.now());
   const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
+
   const findUserImage = programs && createUserImageLookup(programs);
   const workstationImage = laptop && laptopImage(laptop);
   const resolveImage = (name: string): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
+
   return {
-    classifyCommand(name, command, args, { places = [], restriction } = {}) {
+    classifyCommand(name, command, args, context = {}) {
       const image = resolveImage(name);
-      // The activity is "waits" for a command that only idles, "acts" for one that must be started now, and "none" for
-      // one that is not simulated.
-      const activity = classifyCommand(
-        image,
-        resolveCommand(image, command, args),
-        places.map(({ mountPath }) => mountPath),
-      );
-      const { settings, main: userProgram } = image;
-      // An idle server normally starts on first access. Start it now if it may fail, because its configuration is
-      // mounted or it lacks write access.
-      const isSettingsMount = ({ mountPath }: { readonly mountPath: string }): boolean =>
-        `${mountPath}/`.startsWith(`${settings}/`);
-      if (activity === "waits" && settings && places.some(isSettingsMount)) return "acts";
-      if (activity === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
-      // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
-      // replaces it.
-      return activity === "none" && (strict || userProgram) ? "acts" : activity;
+      return classifyStartup(image, resolveCommand(image, command, args), context, strict);
     },
     isOwn: (name) => findUserImage?.(name) !== undefined,
     portsOf: (name) => resolveImage(name).ports ?? [],

@@ -15,8 +15,6 @@ export interface ComputeUsage {
   readonly memory: number;
 }
 
-const NANO_EXPONENT = -9;
-
 /**
  * The fraction of its request that a container uses by default. It does not exceed typical autoscaler targets (50% and
  * up), so idle pods cause no scale-up.
@@ -26,7 +24,8 @@ const REQUEST_FRACTION = 0.5;
 /** The usage of a container without requests. */
 const IDLE_USAGE = { cpu: "1m", memory: "8Mi" } as const;
 
-const UNIT_EXPONENT = { cpu: NANO_EXPONENT, memory: 0 } as const;
+/** The unit of each resource as a power of ten: nanocores and bytes. */
+const UNIT_EXPONENT = { cpu: -9, memory: 0 } as const;
 const parseUsageQuantity = (resource: keyof ComputeUsage, amount: unknown): number =>
   Number(inUnits(String(amount), UNIT_EXPONENT[resource]));
 
@@ -54,7 +53,10 @@ function simulateResourceUsage(
   const requested = container.resources?.requests?.[resource];
   const fallback =
     requested === undefined ? idle : Math.round(parseUsageQuantity(resource, requested) * REQUEST_FRACTION);
-  return readUsageAnnotation(pod, resource, container) ?? (load === undefined ? fallback : Math.max(load, idle));
+
+  const annotated = readUsageAnnotation(pod, resource, container);
+  if (annotated !== undefined) return annotated;
+  return load === undefined ? fallback : Math.max(load, idle);
 }
 
 const simulateContainerUsage = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsage => ({
@@ -69,14 +71,13 @@ const simulateContainerUsage = (pod: Pod, container: ContainerSpec, load?: numbe
 export function usageOfContainers(pod: Pod, load?: number): ReadonlyMap<string, ComputeUsage> {
   const running = new Set(statusesOf(pod).flatMap(({ name, state }) => (state?.running ? [name] : [])));
   const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];
-  return new Map(
-    containers
-      .filter(({ name }) => running.has(name))
-      .map((container) => [
-        container.name,
-        simulateContainerUsage(pod, container, container === containers[0] ? load : undefined),
-      ]),
-  );
+  const usages = new Map<string, ComputeUsage>();
+  for (const container of containers) {
+    if (!running.has(container.name)) continue;
+    const containerLoad = container === containers[0] ? load : undefined;
+    usages.set(container.name, simulateContainerUsage(pod, container, containerLoad));
+  }
+  return usages;
 }
 
 export const sumOfUsage = (containers: Iterable<ComputeUsage>): ComputeUsage => {
@@ -107,12 +108,13 @@ export interface Usages {
 
 /** Creates the usage provider. It starts watching Services lazily, when container usage is first requested. */
 export function createUsage(pace: Pace, informers: () => Informers): Usages {
-  let load: ReturnType<typeof createLoad> | undefined;
+  let loadOf: ReturnType<typeof createLoad> | undefined;
   return {
     every: atPace(SCRAPE_INTERVAL, pace),
     containers(pod) {
-      load ??= createLoad(informers(), (service) => readUsageAnnotation(service, "cpu", { name: "" }));
-      return usageOfContainers(pod, load(pod));
+      // A Service has no containers, so its annotation is read with an empty container name.
+      loadOf ??= createLoad(informers(), (service) => readUsageAnnotation(service, "cpu", { name: "" }));
+      return usageOfContainers(pod, loadOf(pod));
     },
     node: (_, pods) => sumOfUsage([SYSTEM_USAGE, pods]),
   };

@@ -26,6 +26,7 @@ import { Page } from "./views/page.js";
 import { createWaitPoller } from "./waits.js";
 
 const REFRESH_MS = 2000;
+const DETAILS_THROTTLE_MS = 500;
 
 /** Ignores a failed request. The page already reports lost connections. */
 const ignore = (): void => {};
@@ -48,100 +49,181 @@ function initialState(token: string): PageState {
   };
 }
 
-/** Runs the web UI until the signal is aborted. `token` comes from the page's URL. */
-export function startApp(root: HTMLElement, server: PageApi, signal = new AbortController().signal, token = ""): void {
-  let state = initialState(token);
-  /** The language that was set with `--language`. */
-  let presetLanguage: string | undefined;
-  let isTokenRejected = false;
-  let isRenderScheduled = false;
+/** Holds the page's state, and calls `draw` in the animation frame after a change. */
+class PageStateStore {
+  state: PageState;
+  /** Whether the server has refused the page's token. If so, a notice replaces the page. */
+  isTokenRejected = false;
+  private isRenderScheduled = false;
+
+  constructor(
+    private readonly server: PageApi,
+    private readonly token: string,
+    private readonly signal: AbortSignal,
+    private readonly draw: () => void,
+  ) {
+    this.state = initialState(token);
+  }
+
+  readonly getState = (): PageState => this.state;
+
+  readonly setState = (change: Partial<PageState>): void => {
+    const { server, token, state: old } = this;
+    this.state = { ...old, ...change };
+
+    const { lab } = this.state;
+    if (lab && lab.course.name !== old.lab?.course.name) {
+      // Reset the view when the class moves to another lab, which has different objects and files.
+      if (old.lab) this.state = { ...this.state, namespace: "", details: undefined };
+      // The kit is the kubeconfig and lab files that a learner in a class can download.
+      if (hasKit(token)) server.request<Kit>("/kit").then((kit) => this.setState({ kit }), ignore);
+    }
+
+    const { namespace, details } = this.state;
+    if (token && (namespace !== old.namespace || details?.key !== old.details?.key))
+      saveView(token, { namespace, selected: details?.key });
+    this.scheduleRender();
+  };
 
   /** Schedules one render for the next animation frame. */
-  function scheduleRender(): void {
-    if (isRenderScheduled || signal.aborted) return;
-    isRenderScheduled = true;
+  scheduleRender(): void {
+    if (this.isRenderScheduled || this.signal.aborted) return;
+    this.isRenderScheduled = true;
     requestAnimationFrame(() => {
-      isRenderScheduled = false;
+      this.isRenderScheduled = false;
       const focused = document.activeElement as HTMLElement | null;
-      render(isTokenRejected ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />, root);
+      this.draw();
       // Restore the focus, which an element loses when it is moved.
       if (focused?.isConnected && focused !== document.activeElement) focused.focus({ preventScroll: true });
     });
   }
+}
 
-  function setState(change: Partial<PageState>): void {
-    const old = state;
-    state = { ...state, ...change };
-    if (state.lab && state.lab.course.name !== old.lab?.course.name) {
-      // Reset the view when the class moves to another lab, which has different objects and files.
-      if (old.lab) state = { ...state, namespace: "", details: undefined };
-      // The kit is the kubeconfig and lab files that a learner in a class can download.
-      if (hasKit(token)) server.request<Kit>("/kit").then((kit) => setState({ kit }), ignore);
-    }
-    const { namespace, details } = state;
-    if (token && (namespace !== old.namespace || details?.key !== old.details?.key))
-      saveView(token, { namespace, selected: details?.key });
-    scheduleRender();
+/** Reloads the data that the server does not push: the wait reasons, and the details of the selected object. */
+interface PageRefresher {
+  refresh(): void;
+  refreshReasons(): void;
+  updateDetails(key: string): Promise<void>;
+}
+
+function startRefresher(store: PageStateStore, server: PageApi, signal: AbortSignal): PageRefresher {
+  const pollWaitReasons = createWaitPoller(server, (waitReasons) => {
+    const { history, reasonLog } = store.state;
+    const at = history.changes.at(-1)?.at ?? history.startTime;
+    store.setState({ reasonLog: appendReasons(reasonLog, { at, waitReasons }) });
+  });
+
+  function refreshReasons(): void {
+    const { state } = store;
+    if (state.moment === undefined) pollWaitReasons(state.history.now, namespaceFilter(state), state.texts);
   }
 
-  const pollWaitReasons = createWaitPoller(server, (waitReasons) => {
-    const { history } = state;
-    setState({
-      reasonLog: appendReasons(state.reasonLog, {
-        at: history.changes.at(-1)?.at ?? history.startTime,
-        waitReasons,
-      }),
-    });
-  });
-  const refreshReasons = (): void => {
-    if (state.moment === undefined) pollWaitReasons(state.history.now, namespaceFilter(state), state.texts);
-  };
   async function updateDetails(key: string): Promise<void> {
     // If the request fails, keep the previous details.
-    const details = await loadDetails(server, key, state.texts).catch(() => undefined);
-    if (details && state.details?.key === key && JSON.stringify(details) !== JSON.stringify(state.details))
-      setState({ details });
+    const details = await loadDetails(server, key, store.state.texts).catch(() => undefined);
+    const shown = store.state.details;
+    if (details && shown?.key === key && JSON.stringify(details) !== JSON.stringify(shown)) store.setState({ details });
   }
-  const updateDetailsThrottled = throttle(updateDetails, 500);
+  const updateDetailsThrottled = throttle(updateDetails, DETAILS_THROTTLE_MS);
+
   function refresh(): void {
     refreshReasons();
+    const { state } = store;
     if (state.details && state.moment === undefined) updateDetailsThrottled(state.details.key);
   }
+
   // Refresh periodically, because explanations contain countdowns.
   const timer = setInterval(() => {
+    const { state } = store;
     if (!document.hidden && (recordedAt(state.reasonLog).size > 0 || state.details)) refresh();
   }, REFRESH_MS);
   signal.addEventListener("abort", () => clearInterval(timer));
+  return { refresh, refreshReasons, updateDetails };
+}
 
+/** Creates the action that opens the details panel for an object, or closes the panel if it gets no key. */
+function createSelectAction(
+  { getState, setState }: PageStateStore,
+  { updateDetails }: PageRefresher,
+): Actions["select"] {
   /** The element that had the focus before the details panel opened. It gets the focus back when the panel closes. */
   let previousFocus: Element | null = null;
-  const player = createPlayer(() => state, setState, signal);
-  const labActions = createLabActions(server, () => state, setState, signal);
+  return (key) => {
+    if (key === undefined) {
+      setState({ details: undefined });
+      (previousFocus as HTMLElement | null)?.focus();
+      return;
+    }
+    if (!getState().details) previousFocus = document.activeElement;
+    setState({ details: { key } });
+    // Wait until the details panel has rendered.
+    requestAnimationFrame(() => document.getElementById("details")?.focus());
+    void updateDetails(key);
+  };
+}
+
+function addSelectionListeners(root: HTMLElement, store: PageStateStore, actions: Actions): void {
+  // Clicking an element with a `data-choose` attribute selects the object with that key.
+  root.addEventListener("click", (event) => {
+    const key = (event.target as Element).closest("[data-choose]")?.getAttribute("data-choose");
+    if (key) actions.select(key);
+  });
+  document.addEventListener("keydown", (event) => {
+    // Escape closes the details, except in the terminal, where programs need that key.
+    if (event.key === "Escape" && store.state.details && !(event.target as Element).closest?.(".terminal"))
+      actions.select(undefined);
+  });
+}
+
+function createHistoryListener(store: PageStateStore, { refresh }: PageRefresher): HistoryListener {
+  return {
+    begin(history) {
+      store.isTokenRejected = false;
+      const { moment } = store.state;
+      const isMomentInHistory = moment !== undefined && moment >= history.startTime;
+      store.setState({ history, isLive: true, moment: isMomentInHistory ? moment : undefined });
+      refresh();
+    },
+    changed() {
+      store.scheduleRender();
+      refresh();
+    },
+    lost: () => store.setState({ isLive: false }),
+    refused() {
+      store.isTokenRejected = true;
+      store.scheduleRender();
+    },
+  };
+}
+
+/** Runs the web UI until the signal is aborted. `token` comes from the page's URL. */
+export function startApp(root: HTMLElement, server: PageApi, signal = new AbortController().signal, token = ""): void {
+  const store = new PageStateStore(server, token, signal, draw);
+  const { getState, setState } = store;
+  function draw(): void {
+    const { state, isTokenRejected } = store;
+    render(isTokenRejected ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />, root);
+  }
+
+  /** The language that was set with `--language`. */
+  let presetLanguage: string | undefined;
+  const refresher = startRefresher(store, server, signal);
+  const player = createPlayer(getState, setState, signal);
+  const labActions = createLabActions(server, getState, setState, signal);
   const actions: Actions = {
     ...labActions,
     ...player,
-    ...terminalTabs(server, () => state, setState),
+    ...terminalTabs(server, getState, setState),
     setLanguage(language) {
       saveLanguage({ language, overrides: presetLanguage });
       setState(applyLanguage(language));
       labActions.translate();
-      refresh();
+      refresher.refresh();
     },
-    select(key) {
-      if (key === undefined) {
-        setState({ details: undefined });
-        (previousFocus as HTMLElement | null)?.focus();
-        return;
-      }
-      if (!state.details) previousFocus = document.activeElement;
-      setState({ details: { key } });
-      // Wait until the details panel has rendered.
-      requestAnimationFrame(() => document.getElementById("details")?.focus());
-      void updateDetails(key);
-    },
+    select: createSelectAction(store, refresher),
     showNamespace(namespace) {
       setState({ namespace });
-      refreshReasons();
+      refresher.refreshReasons();
     },
     goTo(moment) {
       player.pause();
@@ -156,38 +238,8 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     },
   };
 
-  // Clicking an element with a `data-choose` attribute selects the object with that key.
-  root.addEventListener("click", (event) => {
-    const key = (event.target as Element).closest("[data-choose]")?.getAttribute("data-choose");
-    if (key) actions.select(key);
-  });
-  document.addEventListener("keydown", (event) => {
-    // Escape closes the details, except in the terminal, where programs need that key.
-    if (event.key === "Escape" && state.details && !(event.target as Element).closest?.(".terminal"))
-      actions.select(undefined);
-  });
-
-  const listener: HistoryListener = {
-    begin(history) {
-      isTokenRejected = false;
-      const { moment } = state;
-      setState({
-        history,
-        isLive: true,
-        moment: moment !== undefined && moment >= history.startTime ? moment : undefined,
-      });
-      refresh();
-    },
-    changed() {
-      scheduleRender();
-      refresh();
-    },
-    lost: () => setState({ isLive: false }),
-    refused() {
-      isTokenRejected = true;
-      scheduleRender();
-    },
-  };
+  addSelectionListeners(root, store, actions);
+  const listener = createHistoryListener(store, refresher);
   whileVisible((visible) => void subscribe(server, visible, listener), signal);
   labActions
     .begin((course) => {

@@ -4,7 +4,7 @@ import { renderKubeconfig } from "../../client/kubeconfig/index.js";
 import { badRequest, customError, notFound } from "../../server/errors.js";
 import { type ControlRoutes, requiredParameter } from "../../server/http/control.js";
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
-import { createFork } from "../copies/fork/index.js";
+import { createFork, type Fork } from "../copies/fork/index.js";
 import type { ForkInfo } from "../copies/fork/types.js";
 import { createShutdownStack } from "../shutdown-stack.js";
 import type { ControlPlane } from "../types.js";
@@ -31,6 +31,16 @@ function parseViaParameter(query: URLSearchParams): string | undefined {
   return via?.replace(/\/+$/, "");
 }
 
+/** Collects what a client needs to connect to a fork. With `via`, the fork is reached through its origin's URL. */
+function describeFork(plane: ControlPlane, fork: Fork, id: string, via: string | undefined): ForkInfo {
+  const { token, ca, controlPort, dnsPort } = fork.cluster;
+  const url = via === undefined ? fork.cluster.url : `${via}${FORK_PATH_PREFIX}${id}`;
+  const kubeconfig = renderKubeconfig({ server: url, ca, token, certificate: plane.config.adminCertificate });
+  const control = controlPort && formatHostPort(plane.config.host, controlPort);
+  const dns = dnsPort === undefined ? undefined : formatHostPort(plane.config.host, dnsPort);
+  return { id, url, token, ca, kubeconfig, dns, ...(control ? { control } : {}) };
+}
+
 export function forkRoutes(plane: ControlPlane): ControlRoutes {
   const { forkLease, forks } = plane;
   // A cluster shares this counter with all its nested forks, so that MAX_FORKS limits their total.
@@ -48,22 +58,23 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
     family.size++;
     shutdown.add(() => family.size--);
     // If this cluster is itself a fork, keep it from expiring while the new fork exists.
-    shutdown.add(forkLease?.hold() ?? (() => {}));
+    if (forkLease) {
+      const releaseOwnLease = forkLease.hold();
+      shutdown.add(releaseOwnLease);
+    }
     const lease = createIdleLease(idleMs, stopFork);
     shutdown.add(lease.cancel);
+
     try {
       const fork = await createFork(plane, { family, hold: lease.hold });
       shutdown.add(() => fork.cluster.stop());
       // `clear()` also turns request recording on. Tests inspect a fork's requests, so record them even if the parent
       // does not.
       fork.cluster.requests.clear();
-      const { token, ca, controlPort, dnsPort } = fork.cluster;
-      const id = `fork-${++lastId}`;
-      const url = via === undefined ? fork.cluster.url : `${via}${FORK_PATH_PREFIX}${id}`;
-      const kubeconfig = renderKubeconfig({ server: url, ca, token, certificate: plane.config.adminCertificate });
-      const control = controlPort && formatHostPort(plane.config.host, controlPort);
-      const dns = dnsPort === undefined ? undefined : formatHostPort(plane.config.host, dnsPort);
-      const info: ForkInfo = { id, url, token, ca, kubeconfig, dns, ...(control ? { control } : {}) };
+
+      lastId++;
+      const id = `fork-${lastId}`;
+      const info = describeFork(plane, fork, id, via);
       if (plane.childForks.isClosed) throw clusterStoppedError();
       forks.set(id, { info, end: stopFork, server: fork.server, hold: lease.hold });
       shutdown.add(() => forks.delete(id));

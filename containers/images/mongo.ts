@@ -29,6 +29,7 @@ interface MongodOptions {
   readonly port: number;
   /** The name of the replica set, if any. */
   readonly set: string | undefined;
+  /** The data directory. */
   readonly folder: string;
 }
 
@@ -48,28 +49,30 @@ const ACCEPTED_FLAG =
   /^--(?:port|replSet|dbpath|config|bind_ip_all|noauth|quiet|smallfiles|noprealloc|oplogSize|wiredTiger\w+)$/;
 
 /** Lists the flags, config keys, variables and init scripts that the user supplied but that are not simulated. */
-const ignoredSettings = (process: Process): string[] => [
-  ...process.args
+function listIgnoredSettings(process: Process): string[] {
+  const flags = process.args
     .map((word) => word.split("=")[0])
-    .filter((name) => name.startsWith("--") && !ACCEPTED_FLAG.test(name)),
-  ...["authorization", "keyFile", "certificateKeyFile", "clusterRole"].filter(readConfigFile(process)),
-  ...[...process.env.keys()].filter((name) => name.startsWith("MONGO_INITDB_ROOT_")),
-  ...listFiles(process.files, "/docker-entrypoint-initdb.d"),
-];
+    .filter((name) => name.startsWith("--") && !ACCEPTED_FLAG.test(name));
+  const setting = readConfigFile(process);
+  const configKeys = ["authorization", "keyFile", "certificateKeyFile", "clusterRole"].filter((key) => setting(key));
+  const variables = [...process.env.keys()].filter((name) => name.startsWith("MONGO_INITDB_ROOT_"));
+  const initScripts = listFiles(process.files, "/docker-entrypoint-initdb.d");
+  return [...flags, ...configKeys, ...variables, ...initScripts];
+}
 
 /** Logs a message with mongod's fields: the component, message ID, thread, text and attributes. */
 type MongoLog = (component: string, id: number, ctx: string, msg: string, attr?: object) => void;
 
 /** Creates a logger in mongod's padded JSON format. Writes are not awaited, but stay in order. */
 function createLogger(process: Process): MongoLog {
-  const sink = process.descriptors.get(1)?.sink;
+  const stdout = process.descriptors.get(1)?.sink;
   return (component, id, ctx, msg, attr) => {
     const timestamp = new Date(process.now()).toISOString().replace("Z", "+00:00");
     // The remaining fields, without the opening brace.
     const rest = JSON.stringify({ ctx, msg, ...(attr ? { attr } : {}) }).slice(1);
     const componentColumn = `"${component}",`.padEnd(12);
     const idColumn = `${id},`.padEnd(9);
-    sink?.write(
+    stdout?.write(
       Buffer.from(`{"t":{"$date":"${timestamp}"},"s":"I",  "c":${componentColumn}"id":${idColumn}${rest}\n`),
       () => {},
     );
@@ -82,9 +85,8 @@ function createLogger(process: Process): MongoLog {
  */
 const STEP_DOWN_TIMEOUT_MS = 15_000;
 
-async function serve(process: Process, server: MongoServer, writeLog: MongoLog): Promise<number> {
+function logStartup(process: Process, server: MongoServer, writeLog: MongoLog): void {
   const { port, version, set } = server;
-  const waitForStopSignal = trapStopSignals(process);
   const host = process.machine.hostname;
   writeLog(
     "CONTROL",
@@ -109,7 +111,14 @@ async function serve(process: Process, server: MongoServer, writeLog: MongoLog):
   for (const address of [`/tmp/mongodb-${port}.sock`, "0.0.0.0"])
     writeLog("NETWORK", 23015, "listener", "Listening on", { address });
   writeLog("NETWORK", 23016, "listener", "Waiting for connections", { port, ssl: "off" });
+}
+
+/** Runs until a stop signal arrives, and returns the exit code. */
+async function serve(process: Process, server: MongoServer, writeLog: MongoLog): Promise<number> {
+  const waitForStopSignal = trapStopSignals(process);
+  logStartup(process, server, writeLog);
   server.onChange();
+
   await waitForStopSignal();
   writeLog("CONTROL", 23377, "SignalHandler", "Received signal", { signal: 15, error: "Terminated" });
   await server.handOver(STEP_DOWN_TIMEOUT_MS);
@@ -132,8 +141,8 @@ const mongod =
         2,
       );
     }
-    const { port } = options;
-    await warnOfIgnored(process, ignoredSettings(process));
+    await warnOfIgnored(process, listIgnoredSettings(process));
+
     const writeLog = createLogger(process);
     const lockPath = `${options.folder}/mongod.lock`;
     if (process.files.may(options.folder, "write") && !lockFile(process, lockPath)) {
@@ -141,6 +150,7 @@ const mongod =
       writeLog("STORAGE", 20557, "initandlisten", "DBException in initAndListen, terminating", { error });
       return 100;
     }
+
     // The server logs only role changes, in the form "SECONDARY to PRIMARY".
     const log = (text: string): void => {
       const [oldState, newState] = text.split(" to ");
@@ -150,7 +160,7 @@ const mongod =
     try {
       return await listenWhile(
         process,
-        port,
+        options.port,
         (connection) => void server.links.accept(connection),
         () => serve(process, server, writeLog),
       );
@@ -165,7 +175,7 @@ export const MONGO: ImageCatalogue = {
   "library/mongo": (tag) => {
     const version = resolveVersion(tag, RELEASES);
     const major = Number.parseInt(version, 10);
-    // version 5.0 brought the new shell, and 6.0 removed the old one
+    // Version 5.0 added `mongosh`, and 6.0 removed the older `mongo` shell.
     const shells = {
       ...(major < 6 ? { mongo: mongosh(version) } : {}),
       ...(major >= 5 ? { mongosh: mongosh(version) } : {}),
@@ -179,7 +189,8 @@ export const MONGO: ImageCatalogue = {
       command: ["mongod"],
       env: { MONGO_VERSION: version },
       servers: new Set(["mongod"]),
-      // Start the server immediately if a volume is mounted here, because another server may have locked it.
+      // If a volume is mounted here, start the server immediately instead of on first use, because another server may
+      // have locked the data directory.
       settings: "/data",
       layer: layers(system, installed(programs), layer),
     };

@@ -26,10 +26,12 @@ const greetingOf = (args: readonly string[]): string =>
  * Runs instead of a command that mockube cannot simulate, and prints a message saying so. Exits with 0 if
  * `Process.skip` allows skipping the command, and fails otherwise.
  */
-export const skipped = (process: Process, description = formatCommandLine(process)): Promise<number> =>
-  process.skip(process.args[0])
-    ? writeAndReturn(process.stderr, `${notSimulatedMessage(description)}, and was skipped\n`)
-    : writeAndReturn(process.stderr, `${notSimulatedMessage(description)}\n`, UNSIMULATED_CODE);
+export function skipped(process: Process, description = formatCommandLine(process)): Promise<number> {
+  const isSkipAllowed = process.skip(process.args[0]);
+  const message = notSimulatedMessage(description);
+  if (!isSkipAllowed) return writeAndReturn(process.stderr, `${message}\n`, UNSIMULATED_CODE);
+  return writeAndReturn(process.stderr, `${message}, and was skipped\n`);
+}
 
 /** Responds to an HTTP request with `text`. A connection that sends anything other than HTTP is closed. */
 function respondAsPlaceholder(connection: Duplex, text: string): void {
@@ -39,6 +41,7 @@ function respondAsPlaceholder(connection: Duplex, text: string): void {
   connection.on("data", (bytes: Uint8Array) => {
     if (connection.writableEnded) return;
     request += Buffer.from(bytes).toString("latin1");
+    // The method may be incomplete, if only the first bytes have arrived.
     const [, method] = /^([A-Z]{1,10})(?: |$)/.exec(request) ?? [];
     if (method === undefined || request.length > MAX_REQUEST_LENGTH) connection.destroy();
     else if (request.includes("\r\n\r\n"))
@@ -54,7 +57,9 @@ async function waitForDetach(process: Process): Promise<number> {
     new Promise<number>((resolve) => process.on("INT", () => resolve(SIGINT_EXIT_CODE))),
   );
   const drainInput = async (): Promise<number> => {
-    while (await process.stdin.read());
+    while (await process.stdin.read()) {
+      // Discard the input.
+    }
     return 0;
   };
   return Promise.race([interrupted, drainInput()]);
@@ -81,6 +86,7 @@ interface PlaceholderOptions {
   readonly ends?: boolean;
   /** Print a note that the pod's command was not run. */
   readonly hasNote?: boolean;
+  /** Do not print the line "mockube simulates this container". */
   readonly isSilent?: boolean;
 }
 
@@ -94,12 +100,15 @@ export const createPlaceholder =
         `${notSimulatedMessage(formatCommandLine(process))} (strict mode)\n`,
         UNSIMULATED_CODE,
       );
+
     if (!ends) answerOtherPorts(process.machine.network, process.args);
     if (!isSilent) await process.stdout.write(greetingOf(process.args));
     if (hasNote) await process.stderr.write(`${notSimulatedMessage("the command")}, and was skipped\n`);
     if (ends) return 0;
+
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));
-    return process.descriptors.get(0) === DEV_NULL ? stopped : Promise.race([stopped, waitForDetach(process)]);
+    const hasStdin = process.descriptors.get(0) !== DEV_NULL;
+    return hasStdin ? Promise.race([stopped, waitForDetach(process)]) : stopped;
   };
 
 /**
@@ -109,7 +118,8 @@ export const simulated = (process: Process): Promise<number> => skipSupervised(p
 
 /** Replaces the program of an unknown image. With a terminal, it starts a shell so that the user can type. */
 export const simulatedImage: Program = async (process) => {
-  const isInteractive = process.pid === process.machine.first && process.descriptors.get(0)?.terminal;
+  const isMainProcess = process.pid === process.machine.first;
+  const isInteractive = isMainProcess && process.descriptors.get(0)?.terminal;
   if (!isInteractive || !process.skip()) return simulated(process);
   await process.stdout.write(greetingOf(process.args));
   return process.become(["sh"]);

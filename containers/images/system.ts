@@ -38,14 +38,10 @@ const emptyFolders = (...names: readonly string[]): Record<string, LayerEntry> =
   Object.fromEntries(names.map((name) => [name, folder({})]));
 
 /** The text of `/etc/os-release`, with quotes where they are needed. */
-export const osReleaseFile = (values: Readonly<Record<string, string>>): LayerEntry =>
-  file(
-    lines(
-      Object.entries(values).map(
-        ([name, value]) => `${name}=${/^[\w.]+$/.test(value) ? value : JSON.stringify(value)}`,
-      ),
-    ),
-  );
+export function osReleaseFile(values: Readonly<Record<string, string>>): LayerEntry {
+  const quoteIfNeeded = (value: string): string => (/^[\w.]+$/.test(value) ? value : JSON.stringify(value));
+  return file(lines(Object.entries(values).map(([name, value]) => `${name}=${quoteIfNeeded(value)}`)));
+}
 
 /** Merges layers, the lowest first. */
 export const layers = (first: FolderEntry, ...above: readonly FolderEntry[]): FolderEntry =>
@@ -62,8 +58,9 @@ export const installed = (
   );
 
 /**
- * Creates a typical `docker-entrypoint.sh`, which runs its arguments as a command. If the first argument is a flag, the
- * server's name is prepended.
+ * Creates a typical `docker-entrypoint.sh`, which runs its arguments as a command. The server's name is prepended if
+ * `isServerArgument` accepts the first argument, which by default means that it is a flag. `prepareServer` is called
+ * only if the command is the server.
  */
 export const createEntrypoint =
   (
@@ -78,6 +75,14 @@ export const createEntrypoint =
     return process.become(command);
   };
 
+/** Builds a folder with an executable for each command that the system has. */
+function buildBinFolder(shells: readonly string[], missingCommands: string): FolderEntry {
+  const missing = new Set([...SHELLS.filter((name) => !shells.includes(name)), ...missingCommands.split(" ")]);
+  const sh = COMMANDS[SHELLS.find((name) => shells.includes(name)) ?? "bash"];
+  const programs = Object.entries<Program>({ ...COMMANDS, sh }).filter(([name]) => !missing.has(name));
+  return folder(Object.fromEntries(programs.map(([name, program]) => [name, executable(program)])));
+}
+
 /** Builds the base file system of an image. */
 export function system({
   etc,
@@ -88,10 +93,7 @@ export function system({
   folders,
   isSplit = false,
 }: SystemOptions): FolderEntry {
-  const missing = new Set([...SHELLS.filter((name) => !shells.includes(name)), ...missingCommands.split(" ")]);
-  const sh = COMMANDS[SHELLS.find((name) => shells.includes(name)) ?? "bash"];
-  const programs = Object.entries<Program>({ ...COMMANDS, sh }).filter(([name]) => !missing.has(name));
-  const bin = folder(Object.fromEntries(programs.map(([name, program]) => [name, executable(program)])));
+  const bin = buildBinFolder(shells, missingCommands);
   const usr = { ...emptyFolders("lib", "sbin", "share"), local: folder(emptyFolders("bin", "lib", "sbin", "share")) };
   const top: Record<string, LayerEntry> = isSplit
     ? { bin, ...emptyFolders("lib"), usr: folder({ ...usr, bin: folder({ env: link("/bin/env") }) }) }

@@ -47,13 +47,17 @@ export class UdpNetwork {
     };
   }
 
-  /** Whether datagrams to this address go to a pod, as opposed to a built-in server. */
+  /**
+   * Whether datagrams to this address go to a pod, as opposed to a built-in server. Starts the destination's container
+   * if it starts on demand.
+   */
   async reachesPod(from: string, to: NetworkAddress): Promise<boolean> {
     const route = this.options.route?.(to, from, "UDP");
     if (route === "lost") return false;
     const destination = route ? route.places[0] : to;
     if (!destination || this.options.answers?.(destination)) return false;
-    return this.sockets.has(socketKey(destination)) || (await this.options.wake?.(destination.address)) === true;
+    if (this.sockets.has(socketKey(destination))) return true;
+    return (await this.options.wake?.(destination.address)) === true;
   }
 
   listPorts(address: string): readonly number[] {
@@ -79,30 +83,37 @@ export class UdpNetwork {
     const endpoint = this.selectEndpoint(local, conntrack, to);
     if (endpoint === "refused") return false;
     if (endpoint === "lost") return true;
+
     const isLocal = isLoopback(endpoint.address);
     const destination = isLocal ? { address: local.address, port: to.port } : endpoint;
-    const isReply = this.sockets.get(socketKey(destination))?.conntrack.has(socketKey(local));
+    const destinationKey = socketKey(destination);
+    const isReply = this.sockets.get(destinationKey)?.conntrack.has(socketKey(local));
     const isDroppedByPolicy = !isLocal && !isReply && this.options.lets?.(local.address, destination, "UDP") === false;
     if (isDroppedByPolicy) return true;
+
     // Evict the oldest entry when the table is full.
     if (conntrack.size === MAX_TRACKED_ENDPOINTS) conntrack.delete(conntrack.keys().next().value as string);
-    conntrack.set(socketKey(destination), to);
+    conntrack.set(destinationKey, to);
+
     const builtInServer = this.options.answers?.(destination);
     if (builtInServer) {
       const reply = await builtInServer(bytes, local.address);
       if (reply) onMessage(reply, to);
       return true;
     }
-    // Start the destination's container if it starts on demand. If there is none, the datagram is dropped.
-    if (!this.sockets.has(socketKey(destination)) && (await this.options.wake?.(destination.address)) === false)
-      return true;
-    const socket = this.sockets.get(socketKey(destination));
+
+    if (!this.sockets.has(destinationKey)) {
+      // Start the destination's container if it starts on demand. If no container has the address, drop the datagram.
+      const hasContainer = await this.options.wake?.(destination.address);
+      if (hasContainer === false) return true;
+    }
+    const socket = this.sockets.get(destinationKey);
+    if (!socket) return false;
+
+    const sender = { address: isLocal ? LOOPBACK : local.address, port: local.port };
     // A reply appears to come from the address to which the request was sent, which may be a Service's IP.
-    socket?.onMessage(
-      bytes,
-      socket.conntrack.get(socketKey(local)) ?? { address: isLocal ? LOOPBACK : local.address, port: local.port },
-    );
-    return socket !== undefined;
+    socket.onMessage(bytes, socket.conntrack.get(socketKey(local)) ?? sender);
+    return true;
   }
 
   /**

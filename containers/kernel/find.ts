@@ -21,30 +21,31 @@ const MAX_INTERPRETERS = 4;
 function loadExecutable(files: ProcessFiles, path: string, args: readonly string[], depth = 0): Executable {
   const { program, mode, uid } = files.stat(path);
   if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
+
   const head = Buffer.from(files.read(path, 256)).toString("latin1");
   // An ELF file with no simulated program attached cannot be run. It is either a real binary, or a copy of one of
   // mockube's executables.
   if (head.startsWith("\x7fELF")) return { program: unsimulatedStub, args };
+
   // Parse `#!interpreter [argument]`.
   const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
   if (depth === MAX_INTERPRETERS) throw new SystemError("ELOOP");
-  return loadExecutable(
-    files,
-    interpreter,
-    [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)],
-    depth + 1,
-  );
+  const interpreterArgs = [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)];
+  return loadExecutable(files, interpreter, interpreterArgs, depth + 1);
 }
 
 /** Resolves a path, or looks a name up in PATH. Throws ENOENT, or EACCES if the file is not executable. */
 export function locate(files: ProcessFiles, name: string, path = PATH): string {
-  const candidates = name.includes("/") ? [name] : path.split(":").map((folder) => `${folder || "."}/${name}`);
+  if (name === "") throw new SystemError("ENOENT");
+  const isExplicitPath = name.includes("/");
+  const candidates = isExplicitPath ? [name] : path.split(":").map((folder) => `${folder || "."}/${name}`);
   let code: "ENOENT" | "EACCES" = "ENOENT";
-  for (const candidate of name === "" ? [] : candidates) {
+  for (const candidate of candidates) {
     const kind = files.kind(candidate);
     if (kind === "file" && files.may(candidate, "execute")) return candidate;
-    if (kind !== undefined && (kind === "file" || name.includes("/"))) code = "EACCES";
+    // A search of PATH ignores everything except files, but an explicit path to a folder is an access error.
+    if (kind === "file" || (isExplicitPath && kind !== undefined)) code = "EACCES";
   }
   throw new SystemError(code);
 }
@@ -54,15 +55,20 @@ export const PACKAGE_FOLDER = "/usr/lib/mockube";
 /** This file exists if the real image may have programs that mockube does not know about. */
 export const INCOMPLETE_MARKER = `${PACKAGE_FOLDER}/incomplete`;
 
+/**
+ * Whether a path names a program that is in PATH, but through a bin folder that is not simulated, such as
+ * /usr/lib/postgresql/17/bin/pg_dump.
+ */
+function isKnownProgramInMissingFolder(files: ProcessFiles, path: string): boolean {
+  const [, folder, baseName] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(path) ?? [];
+  if (!folder || files.kind(folder)) return false;
+  return PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
+}
+
 /** Whether the real image may have a program that the simulated container lacks. */
 export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
-  // The real image may also have a known program in a bin folder that is not simulated, such as
-  // /usr/lib/postgresql/17/bin/pg_dump.
-  const [, folder, baseName] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
-  const isInPathInstead =
-    folder && !files.kind(folder) && PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
-  return Boolean(isInPathInstead || files.kind(INCOMPLETE_MARKER));
+  return isKnownProgramInMissingFolder(files, name) || Boolean(files.kind(INCOMPLETE_MARKER));
 }
 
 /** Finds the program of a command line. Throws like `locate`, and ENOEXEC for a file that is not a program. */
@@ -86,14 +92,12 @@ export function findExecutableOrStub(
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const [name = ""] = args;
-      // Decide whether the command might work in a real container. A missing program might exist there. A
-      // non-executable file might have been made executable by a command that mockube skipped.
-      const mayRun =
-        error.code === "ENOENT"
-          ? (observer?.mayHaveProgram(name) ?? mayExist(files, name))
-          : error.code === "EACCES" && observer?.isForeignProgram(name);
-      if (!mayRun) throw error;
-      return { program: unknownCommandStub, args };
+      const stub = { program: unknownCommandStub, args };
+      // A missing program might exist in a real container.
+      if (error.code === "ENOENT" && (observer?.mayHaveProgram(name) ?? mayExist(files, name))) return stub;
+      // A non-executable file might have been made executable by a command that mockube skipped.
+      if (error.code === "EACCES" && observer?.isForeignProgram(name)) return stub;
+      throw error;
     }
   });
 }

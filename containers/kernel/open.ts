@@ -66,6 +66,7 @@ const DEVICES: Readonly<Record<string, () => Descriptor>> = {
   "/dev/urandom": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
   "/dev/random": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
 };
+/** Each path's index is its file descriptor. */
 const STANDARD_STREAM_PATHS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
 /** The maximum number of symlinks to follow, as on Linux. */
 const MAX_LINKS = 40;
@@ -73,19 +74,28 @@ const MAX_LINKS = 40;
 /** The descriptor that a path such as `/dev/stdout` refers to. */
 function descriptorAt(process: Process, path: string): Descriptor | undefined {
   if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
-  // Matches /dev/fd/N, /proc/self/fd/N and /proc/PID/fd/N.
-  const [, pid, fdText] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
-  const fd = fdText === undefined ? STANDARD_STREAM_PATHS.indexOf(path) : Number(fdText);
   if (path === "/dev/tty") {
     const terminal = [...process.descriptors.values()].find((descriptor) => descriptor.terminal);
     if (!terminal) throw new SystemError("ENOENT");
     return terminal;
   }
+
+  // Matches /dev/fd/N, /proc/self/fd/N and /proc/PID/fd/N.
+  const [, pid, fdText] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
+  const fd = fdText === undefined ? STANDARD_STREAM_PATHS.indexOf(path) : Number(fdText);
   if (fd < 0) return undefined;
-  const stream =
-    pid === undefined || pid === "self" ? process.descriptors.get(fd) : process.machine.descriptor(Number(pid), fd);
+  const isOwnProcess = pid === undefined || pid === "self";
+  const stream = isOwnProcess ? process.descriptors.get(fd) : process.machine.descriptor(Number(pid), fd);
   if (!stream) throw new SystemError("ENOENT");
   return stream;
+}
+
+function isSymlink({ files }: Process, path: string): boolean {
+  try {
+    return files.lstat(path).kind === "link";
+  } catch {
+    return false;
+  }
 }
 
 /** Follows symlinks until a path names a device or an open descriptor. Returns undefined for other files. */
@@ -95,13 +105,11 @@ function resolveSpecialDescriptor(process: Process, path: string): Descriptor | 
   for (let links = 0; links < MAX_LINKS; links++) {
     const stream = descriptorAt(process, currentPath.replace(/\/+/g, "/"));
     if (stream) return stream;
-    try {
-      if (files.lstat(currentPath).kind !== "link") return undefined;
-    } catch {
-      return undefined;
-    }
+    if (!isSymlink(process, currentPath)) return undefined;
+
     const target = files.readLink(currentPath);
-    currentPath = target.startsWith("/") ? target : `${currentPath.slice(0, currentPath.lastIndexOf("/"))}/${target}`;
+    const parentFolder = currentPath.slice(0, currentPath.lastIndexOf("/"));
+    currentPath = target.startsWith("/") ? target : `${parentFolder}/${target}`;
   }
   return undefined;
 }
@@ -110,6 +118,7 @@ function resolveSpecialDescriptor(process: Process, path: string): Descriptor | 
 export function open(process: Process, path: string, flags: Opening): Descriptor {
   const stream = resolveSpecialDescriptor(process, path);
   if (stream) return stream;
+
   const kind = process.files.kind(path);
   if (flags.read && !flags.write && kind === "directory") throw new SystemError("EISDIR");
   const pipe = kind === "file" ? process.files.stat(path).pipe : undefined;

@@ -68,7 +68,7 @@ export function connectTls(
         rejectUnauthorized: !isOpen && !verify,
       });
       socket.once("error", fail);
-      // Node reports no error if the connection is destroyed during the handshake
+      // Node reports no error if the connection is destroyed during the handshake.
       socket.once("close", () => reject(new TlsError("error:0A000126:SSL routines::unexpected eof while reading")));
       socket.once("secureConnect", () => {
         const problem = verify?.(peerCertificatesOf(socket));
@@ -118,9 +118,22 @@ function peek(connection: Duplex, onByte: (byte: number) => void): void {
   });
 }
 
+/** Returns a function that finds the TLS context for an SNI name, or undefined if the default context applies. */
+function createSniLookup(identity: TlsIdentity): (name: string) => SecureContext | undefined {
+  const sniContexts = new Map<TlsIdentity, SecureContext>();
+  return (name) => {
+    const sniIdentity = identity.named?.(name);
+    if (!sniIdentity || sniIdentity === identity) return undefined;
+    const context = sniContexts.get(sniIdentity) ?? createTlsContext(sniIdentity);
+    sniContexts.set(sniIdentity, context);
+    return context;
+  };
+}
+
 /**
  * Returns a function that accepts TLS on a server's connections, and calls `ready` after each handshake. Plaintext
- * connections go to `onPlaintext`, or else get the same error as from a Go server. Throws TlsError, like `createTlsContext`.
+ * connections go to `onPlaintext` if it is given, and otherwise get the error that a Go server sends. Throws TlsError
+ * if the identity is invalid.
  */
 export function createTlsAcceptor(
   identity: TlsIdentity,
@@ -128,14 +141,8 @@ export function createTlsAcceptor(
   onPlaintext?: (connection: Duplex) => void,
 ): (connection: Duplex) => void {
   const secureContext = createTlsContext(identity);
-  const sniContexts = new Map<TlsIdentity, SecureContext>();
-  const contextFor = (name: string): SecureContext | undefined => {
-    const sniIdentity = identity.named?.(name);
-    if (!sniIdentity || sniIdentity === identity) return undefined;
-    const context = sniContexts.get(sniIdentity) ?? createTlsContext(sniIdentity);
-    sniContexts.set(sniIdentity, context);
-    return context;
-  };
+  const contextFor = createSniLookup(identity);
+
   const startHandshake = (connection: Duplex): void => {
     const socket = new TLSSocket(connection as Socket, {
       isServer: true,
@@ -146,6 +153,7 @@ export function createTlsAcceptor(
     });
     const { remoteAddress, remotePort } = connection as Socket;
     Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
+
     const onHandshakeError = ({ code }: NodeJS.ErrnoException): void => {
       if (code === "ERR_SSL_HTTP_REQUEST") connection.end(PLAINTEXT_ERROR_RESPONSE);
       else connection.destroy();
@@ -156,6 +164,7 @@ export function createTlsAcceptor(
       ready(socket);
     });
   };
+
   if (!onPlaintext) return startHandshake;
   return (connection) =>
     peek(connection, (byte) => {
@@ -170,7 +179,9 @@ export function peerCertificatesOf(connection: Duplex): Buffer[] {
   const chain = new Set<Buffer>();
   let certificate = connection instanceof TLSSocket ? connection.getPeerCertificate(true) : undefined;
   // Follow the issuers until one repeats, because a self-signed certificate is its own issuer.
-  for (; certificate?.raw && !chain.has(certificate.raw); certificate = certificate.issuerCertificate)
+  while (certificate?.raw && !chain.has(certificate.raw)) {
     chain.add(certificate.raw);
+    certificate = certificate.issuerCertificate;
+  }
   return [...chain];
 }

@@ -26,6 +26,7 @@ interface ContainerParts {
   readonly boot: RootProcessState;
   /** The container's file system, as seen by root. */
   readonly root: ProcessFiles;
+  /** Whether the container has created or written files outside its volumes. */
   hasWritten(): boolean;
   readonly stdout: ContainerOutput;
   readonly stderr: ContainerOutput;
@@ -83,30 +84,33 @@ export class KernelContainer implements RunningContainer {
     const stdio = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
     const initialState = { env, files: boot.files, descriptors: stdio.descriptors };
-    // Only probes and hooks pass `skipped`.
+    // Only probes and hooks pass `onSkipped`.
     const task = onSkipped
       ? startSupervised(kernel, main, args, initialState, onSkipped)
       : kernel.start({ args }, initialState);
     setForeground(stdio, task.pid);
+
+    // A negative PID sends a signal to the whole process group.
+    const signalGroup = (signal: Signal): void => void kernel.signal(-task.pid, signal);
     return {
       exited: task.exited,
       resize: (newSize) => stdio.terminal?.resize(newSize),
       end() {
-        // without a terminal, the command's input ends and its output is dropped: it gets no signal. Source:
-        // containerd, execInContainer
+        // Without a terminal, the command gets no signal. Its input ends, and its output is dropped. Source:
+        // containerd, execInContainer.
         if (!stdio.terminal) return;
         stdio.terminal.hangUp();
-        kernel.signal(-task.pid, "HUP");
+        signalGroup("HUP");
       },
       kill() {
         task.trace?.supervisor.finish(SIGKILL_EXIT_CODE);
-        kernel.signal(-task.pid, "KILL");
+        signalGroup("KILL");
       },
     };
   }
 
   attach({ stdin, stdout, stderr }: ProcessStreams): Execution {
-    const { kernel, main, input, isOnce, terminal, ...parts } = this.parts;
+    const { kernel, main, input, isOnce, terminal } = this.parts;
     let detach = (): void => {};
     const detached = new Promise<number>((resolve) => {
       detach = () => resolve(0);
@@ -116,10 +120,11 @@ export class KernelContainer implements RunningContainer {
     const onStdinEnd = (): void => {
       if (!isOnce) void kernel.whenIdle().then(detach);
     };
+
     const cleanups = [
       stdin && input?.attach(stdin, onStdinEnd),
-      stdout && parts.stdout.attach(stdout),
-      stderr && parts.stderr.attach(stderr),
+      stdout && this.parts.stdout.attach(stdout),
+      stderr && this.parts.stderr.attach(stderr),
     ];
     const end = (): void => {
       for (const cleanup of cleanups) cleanup?.();
@@ -145,6 +150,7 @@ export class KernelContainer implements RunningContainer {
     }
   }
 
+  /** Returns the number of bytes used in the container's writable layer. */
   used(): number {
     const [writableLayer] = this.parts.root.mounts();
     return writableLayer.used;

@@ -30,6 +30,21 @@ const buildEnvironment = ({ env, hostname, tty }: ContainerConfig, image: Image,
     ...env,
   ]);
 
+/** Creates the container's streams, to which clients attach, and `stdio`, which connects the main process to them. */
+function createStreams(config: ContainerConfig, kernel: Kernel, time: KernelOptions["time"]) {
+  const hasStdin = config.stdin === true;
+  const stdout = new ContainerOutput(config.stdout, time, hasStdin);
+  const stderr = new ContainerOutput(config.stderr, time, hasStdin);
+  // `stdinOnce` has no effect with a terminal. Source: containerd, internal/cri/io/container_io.go Attach
+  const isOnce = config.stdinOnce === true && !config.tty;
+  const input = hasStdin ? new ContainerInput(isOnce) : undefined;
+  const stdin = input?.reader ?? DEV_NULL;
+  const stdio = config.tty
+    ? terminalStdio(kernel, DEFAULT_TERMINAL_SIZE, input?.reader.source, stdout)
+    : createStdio(stdin, writableDescriptor(stdout), writableDescriptor(stderr));
+  return { stdout, stderr, input, isOnce, stdio };
+}
+
 /** Makes a container and starts its program. Throws SystemError when the program does not exist. */
 export function startContainer(
   config: ContainerConfig,
@@ -50,6 +65,7 @@ export function startContainer(
     pids: config.processes && pidNamespaces.getOrCreate(config.processes),
     time: clock,
   });
+
   // Attach this quota to the shared quota only after the program has started, so that a failed start leaks no space.
   const quota = new FileQuota({});
   const { root, writableRoot } = createRootFileSystem(config, (name) => imageOf(name).layer, kernel, {
@@ -58,30 +74,21 @@ export function startContainer(
   });
   const { user, home } = resolveAccount(config, image.uid ?? 0, root);
   const workingDir = config.workingDir || image.workingDir || "/";
-  // runc creates the working directory before it makes the root read-only
+  // runc creates the working directory before it makes the root read-only.
   makeFolders(writableRoot, workingDir);
   image.prepareFiles?.(writableRoot);
   const files = root.fork(user);
   files.enter(workingDir);
+
   const env = buildEnvironment(config, image, home);
-  const hasStdin = config.stdin === true;
-  const [stdout, stderr] = [
-    new ContainerOutput(config.stdout, kernelOptions.time, hasStdin),
-    new ContainerOutput(config.stderr, kernelOptions.time, hasStdin),
-  ];
-  // `stdinOnce` has no effect with a terminal. Source: containerd, internal/cri/io/container_io.go Attach
-  const isOnce = config.stdinOnce === true && !config.tty;
-  const input = hasStdin ? new ContainerInput(isOnce) : undefined;
-  const stdin = input?.reader ?? DEV_NULL;
-  const stdio = config.tty
-    ? terminalStdio(kernel, DEFAULT_TERMINAL_SIZE, input?.reader.source, stdout)
-    : createStdio(stdin, writableDescriptor(stdout), writableDescriptor(stderr));
+  const { stdio, ...streams } = createStreams(config, kernel, kernelOptions.time);
   const skip = (name?: string): boolean => {
     config.skipped?.(name);
     return !isStrict;
   };
   const boot = { env, files, descriptors: stdio.descriptors, skip };
   const main = new MainProcess(kernel, config, image, boot, isStrict);
+
   const { changes: changesAtStart } = quota;
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
@@ -93,10 +100,7 @@ export function startContainer(
     boot,
     root,
     hasWritten: () => quota.changes !== changesAtStart,
-    stdout,
-    stderr,
-    input,
-    isOnce,
+    ...streams,
     terminal: stdio.terminal,
   });
 }

@@ -27,6 +27,7 @@ export const UTC: DateZone = { name: "UTC", offset: 0 };
 
 /** Parses TZ. Names such as `Europe/Paris` fall back to UTC, as in real images without tzdata. */
 export function parseTimeZone(text: string | undefined): DateZone {
+  // Matches a name and an offset, such as `CET-1` or `<+0530>-5:30`.
   const [, name, sign, hours, minutes = "0"] =
     /^([A-Za-z]{3,}|<[^>]+>)([-+]?)(\d{1,2})(?::(\d{2}))?/.exec(text ?? "") ?? [];
   if (name === undefined) return UTC;
@@ -39,19 +40,31 @@ const zeroPad = (n: number): string => String(n).padStart(2, "0");
 const spacePad = (n: number): string => String(n).padStart(2);
 const abbreviate = (name: string): string => name.slice(0, 3);
 
+/** The day of the week, from 1 for Monday to 7 for Sunday. */
+const isoWeekday = (date: Date): number => date.getUTCDay() || 7;
+const THURSDAY = 4;
+
 /** The ISO 8601 week of a day, and the year of that week. */
 function isoWeek(date: Date): { readonly week: number; readonly year: number } {
-  // A week belongs to the year of its Thursday, which is day 4 if Monday is 1 and Sunday is 7.
-  const thursday = new Date(date.getTime() + (4 - (date.getUTCDay() || 7)) * DAY_MS);
+  // A week belongs to the year of its Thursday.
+  const thursday = new Date(date.getTime() + (THURSDAY - isoWeekday(date)) * DAY_MS);
   const year = thursday.getUTCFullYear();
   return { week: Math.floor((thursday.getTime() - Date.UTC(year, 0, 1)) / DAY_MS / 7) + 1, year };
 }
 
+/** Formats one directive. `date` is already shifted by the zone's offset, so its UTC fields show the local time. */
 type DateFormatter = (date: Date, zone: DateZone) => string | number;
+
+/** The day of the year, starting at 0. */
 const yearDay = (date: Date): number => Math.floor((date.getTime() - Date.UTC(date.getUTCFullYear(), 0, 1)) / DAY_MS);
 const hour12 = (date: Date): number => date.getUTCHours() % 12 || 12;
-const formatOffset = ({ offset }: DateZone): string =>
-  `${offset < 0 ? "-" : "+"}${zeroPad(Math.floor(Math.abs(offset) / 60))}${zeroPad(Math.abs(offset) % 60)}`;
+
+/** Formats a zone's offset, such as `+0100`. */
+function formatOffset({ offset }: DateZone): string {
+  const sign = offset < 0 ? "-" : "+";
+  const minutes = Math.abs(offset);
+  return `${sign}${zeroPad(Math.floor(minutes / 60))}${zeroPad(minutes % 60)}`;
+}
 
 const DIRECTIVES: Readonly<Record<string, DateFormatter>> = {
   a: (date) => abbreviate(DAYS[date.getUTCDay()]),
@@ -78,7 +91,7 @@ const DIRECTIVES: Readonly<Record<string, DateFormatter>> = {
   s: (date, { offset }) => Math.floor(date.getTime() / 1000) - offset * 60,
   S: (date) => zeroPad(date.getUTCSeconds()),
   t: () => "\t",
-  u: (date) => date.getUTCDay() || 7,
+  u: isoWeekday,
   // %U counts weeks from the year's first Sunday, and %W from its first Monday.
   U: (date) => zeroPad(Math.floor((yearDay(date) + 7 - date.getUTCDay()) / 7)),
   V: (date) => zeroPad(isoWeek(date).week),

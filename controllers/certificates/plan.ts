@@ -36,15 +36,11 @@ interface AutoApproval {
  */
 export function planApproval(request: CertificateSigningRequest): readonly AutoApproval[] {
   const { status, spec } = request;
-  if (
-    status?.certificate ||
-    hasCondition(request, "Approved") ||
-    hasCondition(request, "Denied") ||
-    spec?.signerName !== KUBELET_CLIENT_SIGNER
-  )
-    return [];
+  const isDecided = hasCondition(request, "Approved") || hasCondition(request, "Denied");
+  if (status?.certificate || isDecided || spec?.signerName !== KUBELET_CLIENT_SIGNER) return [];
   const parsed = parseCertificateRequest(spec.request);
   if (validateKubeletClientCSR(parsed, usagesOf(request)) !== undefined) return [];
+
   const nodeApproval: AutoApproval = {
     subresource: "nodeclient",
     message: "Auto approving kubelet client certificate after SubjectAccessReview.",
@@ -59,19 +55,25 @@ export function planApproval(request: CertificateSigningRequest): readonly AutoA
 /** The certificate's lifetime in seconds, or the reason why the CSR fails. */
 type SigningPlan = { readonly seconds: number } | { readonly fault: string };
 
-/** Decides whether a built-in signer signs or fails a CSR. Source: signer/signer.go. */
+/**
+ * Decides whether a built-in signer signs or fails a CSR. Returns undefined if there is nothing to do. Source:
+ * signer/signer.go.
+ */
 export function planSigning(request: CertificateSigningRequest): SigningPlan | undefined {
-  if (request.status?.certificate || !hasCondition(request, "Approved") || hasCondition(request, "Denied"))
-    return undefined;
-  if (conditionsOf(request).some((condition) => condition.type === "Failed" && (condition.status ?? "True") === "True"))
-    return undefined;
+  const isApproved = hasCondition(request, "Approved") && !hasCondition(request, "Denied");
+  if (request.status?.certificate || !isApproved) return undefined;
+  const hasFailed = conditionsOf(request).some(
+    ({ type, status }) => type === "Failed" && (status ?? "True") === "True",
+  );
+  if (hasFailed) return undefined;
+
   const validate = VALIDATORS_BY_SIGNER[request.spec?.signerName ?? ""];
   if (!validate) return undefined;
   const fault = validate(request);
   if (fault !== undefined) return { fault };
-  return {
-    seconds: Math.min(Math.max(request.spec?.expirationSeconds ?? YEAR_SECONDS, MIN_LIFETIME_SECONDS), YEAR_SECONDS),
-  };
+
+  const requestedSeconds = request.spec?.expirationSeconds ?? YEAR_SECONDS;
+  return { seconds: Math.min(Math.max(requestedSeconds, MIN_LIFETIME_SECONDS), YEAR_SECONDS) };
 }
 
 /** Each validator returns an error message, or undefined if the signer accepts the CSR. */

@@ -1,8 +1,8 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import { LEASES, NODES, type Node, PODS, type Pod } from "../../client/api.js";
-import type { Informer } from "../../client/client.js";
+import type { Client, Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
-import type { ControllerContext, RunningController } from "../../client/component/types.js";
+import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
 import { isNotFound } from "../../client/errors.js";
 import { readyCondition } from "../../client/helpers/nodes.js";
 import { indexByNode, podCondition, withPodCondition } from "../../client/helpers/pod-util.js";
@@ -26,56 +26,106 @@ interface Monitor extends RunningController {
   takeEvictionToken(node: Node): number;
 }
 
-/**
- * Marks unresponsive nodes and their pods as not ready, and rate-limits evictions. Calls back with each node whose
- * taints need an update. Source: pkg/controller/nodelifecycle monitorNodeHealth.
- */
-export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => void): Monitor {
-  const client = controllerClient(ctx.client, "node-controller");
-  const nodes: Informer<Node> = ctx.informers.informer(NODES);
-  const pods: Informer<Pod> = ctx.informers.informer(PODS);
-  const leases = ctx.informers.informer(LEASES);
-  const recorder = ctx.recorder("node-controller");
-  const healthByNode = new Map<string, NodeHealth>();
+/** Returns the pod with its Ready condition set to False, or undefined if there is nothing to change. */
+function withReadyFalse(pod: Pod, now: number): Pod | undefined {
+  const ready = podCondition(pod, "Ready");
+  const conditions = ready && withPodCondition(pod, { ...ready, status: "False" }, timestamp(now));
+  return conditions && { ...pod, status: { ...pod.status, conditions } };
+}
+
+/** Returns the node without the controller's NoExecute taints, or undefined if it has none. */
+function withoutEvictionTaints(node: Node): Node | undefined {
+  const { spec: { taints = [], ...spec } = {}, ...otherFields } = node;
+  const kept = taints.filter((taint) => !isEvictionTaint(taint));
+  if (kept.length === taints.length) return undefined;
+  return { ...otherFields, spec: kept.length > 0 ? { ...spec, taints: kept } : spec };
+}
+
+class NodeHealthChecker {
+  private readonly client: Client;
+  private readonly nodes: Informer<Node>;
+  private readonly podsOn: (node: string) => readonly Pod[];
+  private readonly leases;
+  private readonly recorder: EventRecorder;
+  private readonly healthByNode = new Map<string, NodeHealth>();
   /**
    * Unresponsive nodes that may still have pods marked as ready, because an error or a restart interrupted
    * `markPodsNotReady`.
    */
-  const nodesWithUnmarkedPods = new Set<string>();
-  const zones = new Zones();
-  let lastCheckAt: number | undefined;
-  const podsOn = indexByNode(pods);
+  private readonly nodesWithUnmarkedPods = new Set<string>();
+  private readonly zones = new Zones();
+  private lastCheckAt: number | undefined;
 
-  /** Sets the Ready condition of every pod on the node to False. Source: MarkPodsNotReady. */
-  const markPodsNotReady = async (name: string): Promise<void> => {
-    const markNotReady = async (pod: Pod): Promise<void> => {
-      const withNotReady = (current: Pod): Pod | undefined => {
-        const ready = podCondition(current, "Ready");
-        const conditions =
-          ready && withPodCondition(current, { ...ready, status: "False" }, timestamp(ctx.clock.now()));
-        return conditions && { ...current, status: { ...current.status, conditions } };
-      };
-      if (!withNotReady(pod)) return;
-      try {
-        await modifyIfSameUid(client.resource(PODS), pod, withNotReady, "status");
-      } catch (error) {
-        if (isNotFound(error)) return;
-        throw error;
-      }
-      const { namespace, name, uid } = pod.metadata;
-      recorder.event(
-        { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } },
-        "Warning",
-        "NodeNotReady",
-        "Node is not ready",
-      );
-    };
-    nodesWithUnmarkedPods.add(name);
-    await Promise.all(podsOn(name).map(markNotReady));
-    nodesWithUnmarkedPods.delete(name);
-  };
+  constructor(
+    private readonly ctx: ControllerContext,
+    private readonly requestTaintUpdate: (node: string) => void,
+  ) {
+    this.client = controllerClient(ctx.client, "node-controller");
+    this.nodes = ctx.informers.informer(NODES);
+    this.podsOn = indexByNode(ctx.informers.informer(PODS));
+    this.leases = ctx.informers.informer(LEASES);
+    this.recorder = ctx.recorder("node-controller");
+  }
 
-  const markUnresponsive = async (node: Node): Promise<void> => {
+  async checkAllNodes(): Promise<void> {
+    const { ctx, nodes } = this;
+    const now = ctx.clock.now();
+    this.discountClockJump(now);
+    this.lastCheckAt = now;
+
+    const results = await Promise.allSettled(nodes.list().map((node) => this.checkNode(node, now)));
+    for (const result of results) {
+      if (result.status === "rejected" && !isNotFound(result.reason))
+        ctx.log.debug({ error: String(result.reason) }, "a node's health could not be told");
+    }
+    this.updateZoneStates();
+  }
+
+  takeEvictionToken(node: Node): number {
+    this.updateZoneStates();
+    return this.zones.takeEvictionToken(node, this.ctx.clock.now());
+  }
+
+  forgetNode(name: string): void {
+    this.healthByNode.delete(name);
+    this.nodesWithUnmarkedPods.delete(name);
+  }
+
+  /**
+   * Adds a jump of the clock to each node's `lastSeenAt`. The clock jumps when the machine sleeps, for example, and no
+   * node can send a heartbeat in that time. Go's monotonic clock does not count such time either.
+   */
+  private discountClockJump(now: number): void {
+    const { lastCheckAt, healthByNode } = this;
+    if (lastCheckAt === undefined || now - lastCheckAt < 2 * PERIOD_MS) return;
+    const clockJumpMs = now - lastCheckAt - PERIOD_MS;
+    for (const [name, health] of healthByNode)
+      healthByNode.set(name, { ...health, lastSeenAt: health.lastSeenAt + clockJumpMs });
+  }
+
+  private async checkNode(node: Node, now: number): Promise<void> {
+    const { ctx, leases, healthByNode, nodesWithUnmarkedPods } = this;
+    const name = node.metadata.name ?? "";
+    const previousHealth = healthByNode.get(name);
+    const health = observeHealth(
+      node,
+      ctx.heartbeats.isBeating(name) || leases.get(LEASE_NAMESPACE, name),
+      previousHealth,
+      now,
+    );
+    healthByNode.set(name, health);
+
+    const ready = readyCondition(node);
+    if (!previousHealth && ready?.status === "Unknown") nodesWithUnmarkedPods.add(name);
+    if (ready?.status === "True") nodesWithUnmarkedPods.delete(name);
+    if (isUnresponsive(health, now) && ready?.status !== "Unknown") await this.markUnresponsive(node);
+    else if (nodesWithUnmarkedPods.has(name)) await this.markPodsNotReady(name);
+
+    if (missingEvictionTaint(node)) this.requestTaintUpdate(name);
+  }
+
+  private async markUnresponsive(node: Node): Promise<void> {
+    const { ctx, client, recorder } = this;
     const { name = "", uid } = node.metadata;
     let wasReady = false;
     const withUnknownConditions = (current: Node): Node | undefined => {
@@ -87,6 +137,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     };
     await modifyIfSameUid(client.resource(NODES), node, withUnknownConditions, "status");
     if (!wasReady) return;
+
     // Record the Event only when the node changes from ready to not ready.
     recorder.event(
       { apiVersion: "v1", kind: "Node", metadata: { name, uid } },
@@ -94,96 +145,94 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       "NodeNotReady",
       `Node ${name} status is now: NodeNotReady`,
     );
-    await markPodsNotReady(name);
-  };
+    await this.markPodsNotReady(name);
+  }
 
-  const checkNode = async (node: Node, now: number): Promise<void> => {
-    const name = node.metadata.name ?? "";
-    const previousHealth = healthByNode.get(name);
-    const health = observeHealth(
-      node,
-      ctx.heartbeats.isBeating(name) || leases.get(LEASE_NAMESPACE, name),
-      previousHealth,
-      now,
+  /** Sets the Ready condition of every pod on the node to False. Source: MarkPodsNotReady. */
+  private async markPodsNotReady(nodeName: string): Promise<void> {
+    this.nodesWithUnmarkedPods.add(nodeName);
+    await Promise.all(this.podsOn(nodeName).map((pod) => this.markPodNotReady(pod)));
+    this.nodesWithUnmarkedPods.delete(nodeName);
+  }
+
+  private async markPodNotReady(pod: Pod): Promise<void> {
+    const { ctx, client, recorder } = this;
+    const needsUpdate = withReadyFalse(pod, ctx.clock.now()) !== undefined;
+    if (!needsUpdate) return;
+    try {
+      await modifyIfSameUid(
+        client.resource(PODS),
+        pod,
+        (current) => withReadyFalse(current, ctx.clock.now()),
+        "status",
+      );
+    } catch (error) {
+      if (isNotFound(error)) return;
+      throw error;
+    }
+
+    const { namespace, name, uid } = pod.metadata;
+    recorder.event(
+      { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } },
+      "Warning",
+      "NodeNotReady",
+      "Node is not ready",
     );
-    healthByNode.set(name, health);
-    const ready = readyCondition(node);
-    if (!previousHealth && ready?.status === "Unknown") nodesWithUnmarkedPods.add(name);
-    if (ready?.status === "True") nodesWithUnmarkedPods.delete(name);
-    if (isUnresponsive(health, now) && ready?.status !== "Unknown") await markUnresponsive(node);
-    else if (nodesWithUnmarkedPods.has(name)) await markPodsNotReady(name);
-    if (missingEvictionTaint(node)) enqueue(name);
-  };
+  }
 
   /** Removes the eviction taints when evictions pause, and restarts every node's grace period when they resume. */
-  const updateZoneStates = (): void => {
+  private updateZoneStates(): void {
+    const { ctx, nodes, zones, healthByNode } = this;
     const now = ctx.clock.now();
     const allNodes = nodes.list();
     const change = zones.update(allNodes, now);
     if (change === "stop") {
       for (const node of allNodes) {
-        if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
+        if ((node.spec?.taints ?? []).some(isEvictionTaint)) void this.markNodeAsReachable(node);
       }
     }
-    if (change === "resume")
+    if (change === "resume") {
       for (const [name, health] of healthByNode) healthByNode.set(name, { ...health, lastSeenAt: now });
-  };
+    }
+  }
 
   /** Removes the controller's NoExecute taints from a node. Source: markNodeAsReachable. */
-  const markNodeAsReachable = async (node: Node): Promise<void> => {
+  private async markNodeAsReachable(node: Node): Promise<void> {
+    const { ctx, client } = this;
     ctx.activity.begin();
     try {
-      await client
-        .resource(NODES)
-        .modify("", node.metadata.name ?? "", ({ spec: { taints = [], ...spec } = {}, ...current }) => {
-          const kept = taints.filter((taint) => !isEvictionTaint(taint));
-          return kept.length === taints.length
-            ? undefined
-            : { ...current, spec: kept.length > 0 ? { ...spec, taints: kept } : spec };
-        });
+      await client.resource(NODES).modify("", node.metadata.name ?? "", withoutEvictionTaints);
     } catch (error) {
       ctx.log.debug({ node: node.metadata.name, error: String(error) }, "a node keeps its taints");
     } finally {
       ctx.activity.end();
     }
-  };
+  }
+}
 
+/**
+ * Marks unresponsive nodes and their pods as not ready, and rate-limits evictions. Calls `enqueue` with each node whose
+ * taints need an update. Source: pkg/controller/nodelifecycle monitorNodeHealth.
+ */
+export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => void): Monitor {
+  const checker = new NodeHealthChecker(ctx, enqueue);
   const queue = createWorkQueue(ctx, {
     name: "node-monitor",
     reconcile: async () => {
-      const now = ctx.clock.now();
-      // If the clock has jumped, for example because the machine slept, no node could send a heartbeat in that time.
-      // Add the jump to each node's `lastSeenAt`. Go's monotonic clock does not count such time either.
-      const clockJumpMs =
-        lastCheckAt === undefined || now - lastCheckAt < 2 * PERIOD_MS ? 0 : now - lastCheckAt - PERIOD_MS;
-      if (clockJumpMs > 0)
-        for (const [name, health] of healthByNode)
-          healthByNode.set(name, { ...health, lastSeenAt: health.lastSeenAt + clockJumpMs });
-      lastCheckAt = now;
-      const results = await Promise.allSettled(nodes.list().map((node) => checkNode(node, now)));
-      for (const result of results) {
-        if (result.status === "rejected" && !isNotFound(result.reason))
-          ctx.log.debug({ error: String(result.reason) }, "a node's health could not be told");
-      }
-      updateZoneStates();
+      await checker.checkAllNodes();
       return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
     },
   });
-  // Delay the first check, so that a new cluster's nodes have time to report.
+  // Each run checks all nodes, so the queue has only one key. The first run is delayed, so that a new cluster's nodes
+  // have time to report.
   queue.addAfter("", PERIOD_MS);
-  const stop = nodes.handle({
-    delete: ({ metadata: { name = "" } }: ApiObject) => {
-      healthByNode.delete(name);
-      nodesWithUnmarkedPods.delete(name);
-    },
+  const unsubscribe = ctx.informers.informer(NODES).handle({
+    delete: ({ metadata: { name = "" } }: ApiObject) => checker.forgetNode(name),
   });
   return {
-    takeEvictionToken(node) {
-      updateZoneStates();
-      return zones.takeEvictionToken(node, ctx.clock.now());
-    },
+    takeEvictionToken: (node) => checker.takeEvictionToken(node),
     stop() {
-      stop();
+      unsubscribe();
       queue.stop();
     },
   };

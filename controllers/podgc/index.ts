@@ -3,8 +3,9 @@
  * deleted before being scheduled. Also deletes terminated pods above the threshold.
  */
 import { keyOf, NODES, type Node, PODS, type Pod } from "../../client/api.js";
+import type { ResourceClient } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller, ControllerContext } from "../../client/component/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { indexByNode, isPodTerminal, withPodCondition } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
@@ -19,6 +20,45 @@ const THRESHOLD = 12_500;
 /** The name of a pod index that holds all terminated and terminating pods under the key "". */
 const TERMINATED_OR_TERMINATING_INDEX = "podgc/leaving";
 
+/**
+ * Deletes a pod after setting its phase to Failed, so that watchers do not see a Running pod disappear. An `orphan` is
+ * a pod whose node no longer exists. Source: markFailedAndDeletePodWithCondition.
+ */
+async function forceDelete(
+  ctx: ControllerContext,
+  client: ResourceClient<Pod>,
+  { pod, orphan }: PodToCollect,
+): Promise<void> {
+  const { namespace = "", name = "", uid } = pod.metadata;
+  const disruptionCondition = {
+    type: "DisruptionTarget",
+    status: "True",
+    reason: "DeletionByPodGC",
+    message: "PodGC: node no longer exists",
+  };
+  const markFailed = (current: Pod): Pod => {
+    const conditions = orphan ? withPodCondition(current, disruptionCondition, timestamp(ctx.clock.now())) : undefined;
+    return {
+      ...current,
+      status: {
+        ...current.status,
+        observedGeneration: current.metadata.generation,
+        phase: "Failed",
+        ...(conditions && { conditions }),
+      },
+    };
+  };
+
+  try {
+    if (!isPodTerminal(pod)) await modifyIfSameUid(client, pod, markFailed, "status");
+    await client.delete(namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } });
+  } catch (error) {
+    // The pod may have been deleted, or replaced by a pod with the same name.
+    if (!isNotFound(error) && !isConflict(error))
+      ctx.log.warn({ pod: `${namespace}/${name}`, error: describeError(error) }, "a pod could not be collected");
+  }
+}
+
 export const podGCController: Controller = {
   name: "pod-garbage-collector",
   start(ctx) {
@@ -29,6 +69,7 @@ export const podGCController: Controller = {
     const quarantine = new Map<string, number>();
     const podsOn = indexByNode(pods);
     pods.addIndex(TERMINATED_OR_TERMINATING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));
+
     /** The names of nodes that were deleted, or that did not exist when a pod was bound to them. */
     const missingNodes = new Set<string>();
     const noteMissingNode = ({ spec: { nodeName } }: Pod): void => {
@@ -38,7 +79,9 @@ export const podGCController: Controller = {
       pods.handle({
         canWait: true,
         add: noteMissingNode,
-        update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && noteMissingNode(pod),
+        update(pod, old) {
+          if (pod.spec.nodeName !== old.spec.nodeName) noteMissingNode(pod);
+        },
       }),
       nodes.handle({ delete: ({ metadata: { name = "" } }) => missingNodes.add(name) }),
     ];
@@ -48,7 +91,10 @@ export const podGCController: Controller = {
      * second.
      */
     const findCandidatePods = (): Pod[] => {
-      for (const node of missingNodes) if (nodes.get("", node) || podsOn(node).length === 0) missingNodes.delete(node);
+      // Forget the nodes that exist again or have no pods left.
+      for (const node of missingNodes) {
+        if (nodes.get("", node) || podsOn(node).length === 0) missingNodes.delete(node);
+      }
       const found = new Set([
         ...pods.byIndex(TERMINATED_OR_TERMINATING_INDEX, ""),
         ...[...missingNodes].flatMap((node) => podsOn(node)),
@@ -56,41 +102,6 @@ export const podGCController: Controller = {
       return [...found].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
     };
 
-    /**
-     * Deletes a pod after setting its phase to Failed, so that watchers do not see a Running pod disappear. Source:
-     * markFailedAndDeletePodWithCondition.
-     */
-    const forceDelete = async ({ pod, orphan }: PodToCollect): Promise<void> => {
-      const { namespace = "", name = "", uid } = pod.metadata;
-      const disruptionCondition = {
-        type: "DisruptionTarget",
-        status: "True",
-        reason: "DeletionByPodGC",
-        message: "PodGC: node no longer exists",
-      };
-      const markFailed = (current: Pod): Pod => {
-        const conditions = orphan
-          ? withPodCondition(current, disruptionCondition, timestamp(ctx.clock.now()))
-          : undefined;
-        return {
-          ...current,
-          status: {
-            ...current.status,
-            observedGeneration: current.metadata.generation,
-            phase: "Failed",
-            ...(conditions && { conditions }),
-          },
-        };
-      };
-      try {
-        if (!isPodTerminal(pod)) await modifyIfSameUid(client, pod, markFailed, "status");
-        await client.delete(namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } });
-      } catch (error) {
-        // The pod may have been deleted, or replaced by a pod with the same name.
-        if (!isNotFound(error) && !isConflict(error))
-          ctx.log.warn({ pod: `${namespace}/${name}`, error: describeError(error) }, "a pod could not be collected");
-      }
-    };
     const queue = createWorkQueue(ctx, {
       name: "pod-garbage-collector",
       reconcile: async () => {
@@ -102,7 +113,7 @@ export const podGCController: Controller = {
           threshold: THRESHOLD,
           now: ctx.clock.now(),
         });
-        await Promise.all(podsToCollect.map(forceDelete));
+        await Promise.all(podsToCollect.map((podToCollect) => forceDelete(ctx, client, podToCollect)));
         return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
       },
     });

@@ -22,6 +22,32 @@ import { buildClaim, buildReservation, FINALIZER, POD_CLAIM_ANNOTATION, planClai
 export const BY_POD = "resourceclaim/pod";
 const FIELD_MANAGER = "ResourceClaimController";
 
+/** An item of a pod's `status.resourceClaimStatuses`: the claim that was generated for an entry of its spec. */
+interface GeneratedClaimStatus {
+  readonly name: string;
+  readonly resourceClaimName: string;
+}
+
+const isInPodStatus = (pod: Pod, { name, resourceClaimName }: GeneratedClaimStatus): boolean =>
+  (pod.status?.resourceClaimStatuses ?? []).some(
+    (status) => status.name === name && status.resourceClaimName === resourceClaimName,
+  );
+
+/** Returns the claim with the pod added to `reservedFor`, or undefined if no reservation is needed. */
+function withReservation(claim: ResourceClaim, pod: Pod): ResourceClaim | undefined {
+  const consumer = buildReservation(pod, claim);
+  if (!consumer) return undefined;
+  const reservedFor = [...(claim.status?.reservedFor ?? []), consumer];
+  return { ...claim, status: { ...claim.status, reservedFor } };
+}
+
+/** Returns the claim without its finalizer, or undefined if the claim is allocated and must keep it. */
+function withoutFinalizer(claim: ResourceClaim): ResourceClaim | undefined {
+  if (claim.status?.allocation) return undefined;
+  const finalizers = claim.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER);
+  return { ...claim, metadata: { ...claim.metadata, finalizers } };
+}
+
 export class ResourceClaims {
   private readonly claimClient: ResourceClient<ResourceClaim>;
   private readonly podClient: ResourceClient<Pod>;
@@ -45,7 +71,8 @@ export class ResourceClaims {
     const { namespace, name } = splitKey(key);
     const pod = this.pods.get(namespace, name);
     if (!pod || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return;
-    const claimStatuses: { name: string; resourceClaimName: string }[] = [];
+
+    const claimStatuses: GeneratedClaimStatus[] = [];
     for (const entry of pod.spec.resourceClaims ?? []) {
       try {
         const claimName = await this.ensureClaim(namespace, pod, entry);
@@ -61,14 +88,11 @@ export class ResourceClaims {
         throw error;
       }
     }
-    if (claimStatuses.some(({ name: entry, resourceClaimName }) => !this.isInPodStatus(pod, entry, resourceClaimName)))
+
+    if (claimStatuses.some((status) => !isInPodStatus(pod, status)))
       await this.updatePodStatus(namespace, name, claimStatuses);
     if (pod.spec.nodeName) await this.reserveClaims(namespace, pod);
   }
-
-  private isInPodStatus = (pod: Pod, entry: string, claim: string): boolean =>
-    pod.status?.resourceClaimStatuses?.some((status) => status.name === entry && status.resourceClaimName === claim) ??
-    false;
 
   /**
    * Finds or creates the claim for an entry of `spec.resourceClaims`, and returns its name. Returns undefined if the
@@ -82,11 +106,13 @@ export class ResourceClaims {
       const claim = this.claims.get(namespace, reference.name);
       if (claim && isClaimForPod(pod, claim)) return reference.name;
     }
+
     // The claim may already have been created, even if the pod's status does not list it yet.
     const unlistedClaim = this.claims
       .byIndex(BY_POD, pod.metadata.uid ?? "")
       .find((claim) => claim.metadata.annotations?.[POD_CLAIM_ANNOTATION] === entry.name);
     if (unlistedClaim) return unlistedClaim.metadata.name;
+
     const claimTemplate = this.templates.get(namespace, templateName);
     if (!claimTemplate)
       throw new Error(
@@ -103,7 +129,7 @@ export class ResourceClaims {
   private async updatePodStatus(
     namespace: string,
     name: string,
-    resourceClaimStatuses: readonly object[],
+    resourceClaimStatuses: readonly GeneratedClaimStatus[],
   ): Promise<void> {
     const patch = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, status: { resourceClaimStatuses } };
     await this.podClient.patch(namespace, name, "application/apply-patch+yaml", patch, {
@@ -126,15 +152,7 @@ export class ResourceClaims {
       if (!claim) return;
       if (reference.own && !isClaimForPod(current, claim)) return;
       if (!buildReservation(current, claim)) continue;
-      await this.modifyClaim(namespace, reference.name, "status", (latest) => {
-        const consumer = buildReservation(current, latest);
-        return (
-          consumer && {
-            ...latest,
-            status: { ...latest.status, reservedFor: [...(latest.status?.reservedFor ?? []), consumer] },
-          }
-        );
-      });
+      await this.modifyClaim(namespace, reference.name, (latest) => withReservation(latest, current), "status");
     }
   }
 
@@ -145,19 +163,13 @@ export class ResourceClaims {
     if (!claim) return;
     const podOf = (pod: string): Pod | undefined => this.pods.get(namespace, pod);
     const plan = planClaim(claim, podOf);
-    if (plan.status)
-      await this.modifyClaim(namespace, name, "status", (latest) => {
-        const { status } = planClaim(latest, podOf);
-        return status && { ...latest, status };
-      });
-    if (plan.unprotect)
-      await this.modifyClaim(namespace, name, "", (latest) => {
-        const { finalizers } = latest.metadata;
-        // Keep the finalizer if the latest version of the claim is allocated.
-        return latest.status?.allocation
-          ? undefined
-          : { ...latest, metadata: { ...latest.metadata, finalizers: finalizers?.filter((f) => f !== FINALIZER) } };
-      });
+    const withPlannedStatus = (latest: ResourceClaim): ResourceClaim | undefined => {
+      const { status } = planClaim(latest, podOf);
+      return status && { ...latest, status };
+    };
+
+    if (plan.status) await this.modifyClaim(namespace, name, withPlannedStatus, "status");
+    if (plan.unprotect) await this.modifyClaim(namespace, name, withoutFinalizer);
     if (plan.remove) await this.claimClient.delete(namespace, name).catch(ignoreErrors(isNotFound));
   }
 
@@ -165,8 +177,8 @@ export class ResourceClaims {
   private async modifyClaim(
     namespace: string,
     name: string,
-    subresource: string,
     change: (claim: ResourceClaim) => ResourceClaim | undefined,
+    subresource = "",
   ): Promise<void> {
     await this.claimClient.modify(namespace, name, change, { subresource }).catch(ignoreErrors(isNotFound));
   }

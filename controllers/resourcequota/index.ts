@@ -91,6 +91,7 @@ class QuotaController implements RunningController {
       workers: 5,
       reconcile: this.reconcile,
     });
+
     this.cleanups.push(
       this.quotas.handle({
         add: (quota) => {
@@ -147,19 +148,17 @@ class QuotaController implements RunningController {
   /** Lists the namespaced resources that quotas can limit. A resource with several versions is listed once. */
   private countableResources(): CountedResource[] {
     const seen = new Set<string>();
-    return this.served.list().flatMap((resource) => {
+    const countable: CountedResource[] = [];
+    for (const resource of this.served.list()) {
       const id = `${resource.group}/${resource.resource}`;
-      const evaluator =
-        resource.namespaced && !seen.has(id) ? evaluatorOf(resource.group, resource.resource) : undefined;
+      if (seen.has(id)) continue;
       seen.add(id);
-      return evaluator ? [{ resource, evaluator }] : [];
-    });
+      if (!resource.namespaced) continue;
+      const evaluator = evaluatorOf(resource.group, resource.resource);
+      if (evaluator) countable.push({ resource, evaluator });
+    }
+    return countable;
   }
-
-  private readonly list = (group: string, resource: string, namespace?: string): readonly ApiObject[] => {
-    const ref = this.served.list().find((r) => r.group === group && r.resource === resource);
-    return ref ? this.ctx.informers.informer(ref).list(namespace) : [];
-  };
 
   private evaluationContext(): QuotaEvaluationContext {
     return {
@@ -175,6 +174,7 @@ class QuotaController implements RunningController {
     const quota = this.quotas.get(namespace, name);
     this.released.delete(key);
     if (!quota) return;
+
     const context = this.evaluationContext();
     const limitNames = Object.keys(quota.spec?.hard ?? {});
     const limitedResources = this.countableResources().filter(
@@ -187,9 +187,10 @@ class QuotaController implements RunningController {
     }));
     const status = plan(quota, calculateUsage(quota.spec ?? {}, usageSources, context));
     if (!status) return;
+
     try {
-      // If admission has added usage since the quota was read, the old resourceVersion causes a conflict, so that usage
-      // is not overwritten.
+      // The write carries the resourceVersion that was read. If admission has added usage since then, the write fails
+      // with a conflict instead of overwriting that usage.
       await this.client.updateStatus(namespace, { ...quota, status });
       // Admission only tracks the limits that appear in `status.used`. If this write added one, count again to include
       // objects that were created just before the write.
@@ -205,26 +206,30 @@ class QuotaController implements RunningController {
     const { group, resource: name } = resource;
     const id = `${group}/${name}`;
     if (this.watched.has(id)) return;
-    /** Records the usage that an update or deletion freed, and requeues the quotas that limit it. */
-    const releaseUsage = (old: ApiObject, object?: ApiObject): void => {
-      const context = this.evaluationContext();
-      let freed: ResourceList | undefined;
-      for (const quota of this.quotas.list(old.metadata.namespace)) {
-        const matchingLimits = evaluator.matching(Object.keys(quota.status?.hard ?? {}), context);
-        if (matchingLimits.length === 0) continue;
-        const key = keyOf(quota);
-        freed ??= subtractLists(evaluator.usage(old, context), object && evaluator.usage(object, context));
-        this.released.set(key, addLists(this.released.get(key), maskList(freed, matchingLimits)));
-        this.queue.add(key);
-        this.recountIfFull(quota);
-      }
-    };
     const stop = this.ctx.informers.informer(resource).handle({
       update: (object, old) => {
-        if (changesCharge(group, name, object, old, this.ctx.clock.now())) releaseUsage(old, object);
+        if (changesCharge(group, name, object, old, this.ctx.clock.now())) this.releaseUsage(evaluator, old, object);
       },
-      delete: (object) => releaseUsage(object),
+      delete: (object) => this.releaseUsage(evaluator, object),
     });
     this.watched.set(id, { resource, stop });
+  }
+
+  /**
+   * Records the usage that an update or deletion freed, and requeues the quotas that limit it. For a deletion, `object`
+   * is absent.
+   */
+  private releaseUsage(evaluator: Evaluator, old: ApiObject, object?: ApiObject): void {
+    const context = this.evaluationContext();
+    let freed: ResourceList | undefined;
+    for (const quota of this.quotas.list(old.metadata.namespace)) {
+      const matchingLimits = evaluator.matching(Object.keys(quota.status?.hard ?? {}), context);
+      if (matchingLimits.length === 0) continue;
+      const key = keyOf(quota);
+      freed ??= subtractLists(evaluator.usage(old, context), object && evaluator.usage(object, context));
+      this.released.set(key, addLists(this.released.get(key), maskList(freed, matchingLimits)));
+      this.queue.add(key);
+      this.recountIfFull(quota);
+    }
   }
 }

@@ -33,7 +33,10 @@ function dumpStruct(name: string, value: StructFields, absent: FieldNames): stri
     }
     // Consecutive fields with the same `inlineOf` belong to an embedded struct, which Go prints as one nested field.
     const embeddedFields: string[] = [];
-    for (; fields[i]?.inlineOf === inlineOf; i++) embeddedFields.push(dumpField(fields[i], value, absent));
+    while (fields[i]?.inlineOf === inlineOf) {
+      embeddedFields.push(dumpField(fields[i], value, absent));
+      i++;
+    }
     result.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${embeddedFields.join(" ")}}`);
   }
   return `{${result.join(" ")}}`;
@@ -41,7 +44,7 @@ function dumpStruct(name: string, value: StructFields, absent: FieldNames): stri
 
 /** Caches each field's `Name:(type)` prefix, and its full text when unset. */
 const getLabelCache = memoizePerSchema(
-  (_absent: FieldNames) => new Map<FieldFact, readonly [label: string, unset: string]>(),
+  (_absent: FieldNames) => new Map<FieldFact, { readonly label: string; readonly unsetText: string }>(),
 );
 
 function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): string {
@@ -50,12 +53,13 @@ function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): s
   let cached = labels.get(field);
   if (!cached) {
     const label = `${goName}:(${pointer ? "*" : ""}${goType(type)})`;
-    cached = [label, label + (pointer ? NIL : dumpValue(type, undefined, absent))];
+    cached = { label, unsetText: label + (pointer ? NIL : dumpValue(type, undefined, absent)) };
     labels.set(field, cached);
   }
+
   const fieldValue = value[name];
-  const [prefix, unsetText] = cached;
-  return fieldValue === undefined || fieldValue === null ? unsetText : prefix + dumpValue(type, fieldValue, absent);
+  if (fieldValue === undefined || fieldValue === null) return cached.unsetText;
+  return cached.label + dumpValue(type, fieldValue, absent);
 }
 
 function zeroValueOf(scalarType: string): string | boolean | number {
@@ -123,8 +127,9 @@ function dumpQuantity({
 }
 
 function dumpBigDecimal(billionths: bigint): string {
+  const isNegative = billionths < 0n;
+  const magnitude = isNegative ? -billionths : billionths;
   const words: bigint[] = [];
-  for (let rest = billionths < 0n ? -billionths : billionths; rest > 0n; rest /= WORD_BASE)
-    words.push(rest % WORD_BASE);
-  return `{unscaled:(big.Int){neg:(bool)${billionths < 0n} abs:(big.nat)[${words.join(" ")}]} scale:(inf.Scale)9}`;
+  for (let rest = magnitude; rest > 0n; rest /= WORD_BASE) words.push(rest % WORD_BASE);
+  return `{unscaled:(big.Int){neg:(bool)${isNegative} abs:(big.nat)[${words.join(" ")}]} scale:(inf.Scale)9}`;
 }

@@ -38,12 +38,13 @@ const REMEDY_BY_PLUGIN: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
 };
 
 const NOT_SCHEDULED = say`is not scheduled`;
-const claimRefs = (keys: readonly string[]): NamedObject[] =>
-  keys.map((key) => ({
-    kind: "PersistentVolumeClaim",
-    namespace: key.slice(0, key.indexOf("/")),
-    name: key.slice(key.indexOf("/") + 1),
-  }));
+
+/** Converts a claim's `namespace/name` key to a reference. */
+const claimRef = (key: string): NamedObject => ({
+  kind: "PersistentVolumeClaim",
+  namespace: key.slice(0, key.indexOf("/")),
+  name: key.slice(key.indexOf("/") + 1),
+});
 
 /** Explains that no node fits. `claims` are the keys of the pod's PersistentVolumeClaims. */
 export function explainUnschedulable(
@@ -53,17 +54,15 @@ export function explainUnschedulable(
   claims: readonly string[],
 ): DecisionStatement {
   const remedies = [...plugins].flatMap((plugin) => REMEDY_BY_PLUGIN[plugin] ?? []);
+  // "Claims" is an internal name for a part of the VolumeBinding plugin.
+  const pluginNames = [...plugins].map((plugin) => (plugin === "Claims" ? "VolumeBinding" : plugin));
+  const waitsForClaims = plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions");
   return {
     about: podRef(pod),
     state: NOT_SCHEDULED,
     because: verbatim(because),
-    // "Claims" is an internal name for a part of the VolumeBinding plugin.
-    ...(plugins.size > 0
-      ? { rule: [...plugins].map((plugin) => (plugin === "Claims" ? "VolumeBinding" : plugin)).join(", ") }
-      : {}),
-    ...(plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions")
-      ? { waitsFor: claimRefs(claims) }
-      : {}),
+    ...(plugins.size > 0 ? { rule: pluginNames.join(", ") } : {}),
+    ...(waitsForClaims ? { waitsFor: claims.map(claimRef) } : {}),
     unblocks:
       remedies.length > 0 ? remedies.reduce((all, remedy) => say`${all}, or ${remedy}`) : say`a Node is created`,
   };
@@ -79,7 +78,7 @@ function explainUnboundClaim(
   const className = claimClass(claim);
   const claimStorageClass = storageClass(className);
   const size = claim.spec.resources?.requests?.storage;
-  const [about] = claimRefs([keyOf(claim)]);
+  const about = claimRef(keyOf(claim));
   const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement => ({
     about,
     state: say`is not bound`,
@@ -88,6 +87,7 @@ function explainUnboundClaim(
     unblocks,
   });
   const createVolumeAdvice = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
+
   const selectedNode = annotation(claim, SELECTED_NODE);
   if (selectedNode !== undefined)
     return blocked(
@@ -107,6 +107,7 @@ function explainUnboundClaim(
       "allowedTopologies",
       say`a node with that topology exists`,
     );
+
   const largestVolumeBytes = Math.max(
     0,
     ...capacities(className).map((capacity) => amount(capacity.maximumVolumeSize ?? capacity.capacity ?? 0)),
@@ -144,13 +145,13 @@ export function explainPreemption(pod: Pod, node: string, victims: readonly PodI
 
 /** Explains that the pod has a node, but is waiting for its claims to be bound. */
 export function explainVolumeWait(pod: Pod, node: string, claims: readonly string[]): DecisionStatement {
-  const names = claims.map((key) => key.slice(key.indexOf("/") + 1)).join(", ");
+  const names = claims.map((key) => claimRef(key).name).join(", ");
   return {
     about: podRef(pod),
     state: NOT_SCHEDULED,
     because: say`${node} is chosen, and its claims are not bound yet: ${names}`,
     rule: "VolumeBinding",
-    waitsFor: claimRefs(claims),
+    waitsFor: claims.map(claimRef),
     unblocks: say`they are bound`,
   };
 }
@@ -173,7 +174,7 @@ export function explainUnscheduledClaim(
   const names = formatNameList(pods.map((pod) => pod.metadata.name));
   return [
     {
-      about: claimRefs([keyOf(claim)])[0],
+      about: claimRef(keyOf(claim)),
       state: say`is not bound`,
       because: say`it gets a volume when the scheduler places a pod that uses it, but ${names} ${pods.length === 1 ? say`bypasses the scheduler` : say`bypass the scheduler`}`,
       rule: "spec.nodeName",

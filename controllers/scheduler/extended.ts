@@ -1,6 +1,7 @@
 /**
- * Extended resources backed by Dynamic Resource Allocation (DRA): if a pod requests `example.com/gpu` and a DeviceClass provides it, the scheduler
- * creates a ResourceClaim for the pod. Pure. Source: dynamicresources/extendeddynamicresources.go.
+ * Extended resources backed by Dynamic Resource Allocation (DRA). If a pod requests `example.com/gpu` and a DeviceClass
+ * provides it, the scheduler creates a ResourceClaim for the pod. This file has no side effects. Source:
+ * dynamicresources/extendeddynamicresources.go.
  */
 import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
@@ -43,12 +44,11 @@ export interface ExtendedState {
 /** Computes the state for a pod's DRA-backed extended resources. Returns undefined if the pod requests none. */
 export function extendedState({ pod, requests }: PodInfo, listers: ExtendedResourceListers): ExtendedState | undefined {
   if (requests.scalars.size === 0) return undefined;
-  const resources = new Map(
-    [...requests.scalars.keys()].flatMap((name) => {
-      const deviceClass = listers.classFor(name);
-      return deviceClass ? [[name, deviceClass.metadata.name ?? ""] as const] : [];
-    }),
-  );
+  const resources = new Map<string, string>();
+  for (const name of requests.scalars.keys()) {
+    const deviceClass = listers.classFor(name);
+    if (deviceClass) resources.set(name, deviceClass.metadata.name ?? "");
+  }
   if (resources.size === 0) return undefined;
   const stale = listers.extendedClaimOf(pod.metadata.uid ?? "");
   return { resources, uid: listers.newId(), ...(stale ? { stale } : {}) };
@@ -109,33 +109,39 @@ function buildResourceRequests(
   const isRegularInitContainer = ({ container, index }: IndexedContainer): boolean =>
     index < initContainerCount && container.restartPolicy !== "Always";
   const requesting = entries.filter((entry) => requestedCount(entry, resource) > 0);
+
+  // Each main container and sidecar gets its own request.
   const longRunning = requesting
     .filter((entry) => !isRegularInitContainer(entry))
     .map((entry) => ({
       entry,
       request: buildContainerRequest(entry, resource, className, requestedCount(entry, resource)),
     }));
+
   const reusedMappings: ContainerExtendedResourceRequest[] = [];
-  const shortfalls: { readonly entry: IndexedContainer; readonly request: DeviceRequest }[] = [];
+  const shortfalls: { readonly entry: IndexedContainer; readonly count: number }[] = [];
   for (const entry of requesting.filter(isRegularInitContainer)) {
     let missingCount = requestedCount(entry, resource);
     for (const { entry: lender, request } of longRunning) {
-      if (missingCount <= 0 || lender.index < entry.index) continue;
+      if (missingCount <= 0) break;
+      const isLenderRunning = lender.index < entry.index;
+      if (isLenderRunning) continue;
       reusedMappings.push(mapping(entry, request.name));
       missingCount -= request.exactly?.count ?? 0;
     }
-    if (missingCount > 0)
-      shortfalls.push({ entry, request: buildContainerRequest(entry, resource, className, missingCount) });
+    if (missingCount > 0) shortfalls.push({ entry, count: missingCount });
   }
+
+  const requests = longRunning.map(({ request }) => request);
+  const mappings = [...longRunning.map(({ entry, request }) => mapping(entry, request.name)), ...reusedMappings];
+  if (shortfalls.length === 0) return { requests, mappings };
+
   // Regular init containers run one at a time, so the largest shortfall covers all of them.
-  const [largest] = [...shortfalls].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
+  const [largest] = [...shortfalls].sort((a, b) => b.count - a.count);
+  const sharedRequest = buildContainerRequest(largest.entry, resource, className, largest.count);
   return {
-    requests: [...(largest ? [largest.request] : []), ...longRunning.map(({ request }) => request)],
-    mappings: [
-      ...longRunning.map(({ entry, request }) => mapping(entry, request.name)),
-      ...reusedMappings,
-      ...shortfalls.map(({ entry }) => mapping(entry, largest.request.name)),
-    ],
+    requests: [sharedRequest, ...requests],
+    mappings: [...mappings, ...shortfalls.map(({ entry }) => mapping(entry, sharedRequest.name))],
   };
 }
 
@@ -154,6 +160,7 @@ export function buildExtendedClaim(
   const requestsPerResource = wanted.map(([resource, className]) =>
     buildResourceRequests(entries, initContainers.length, resource, className),
   );
+
   const { namespace, name = "", uid = "" } = pod.metadata;
   const claim: ResourceClaim = {
     apiVersion: "resource.k8s.io/v1",

@@ -64,6 +64,20 @@ type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 export const isEqual = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
 const wasAdded = ({ now, old }: HintChange<object>): boolean => !!now && !old;
 const wasDeleted = ({ now }: HintChange<object>): boolean => !now;
+const wasAddedOrUpdated = ({ now }: HintChange<object>): boolean => !!now;
+
+/** Whether the object satisfies a condition after the change, but did not before or did not exist. */
+function becameTrue<T>({ now, old }: HintChange<T>, condition: (object: T) => boolean): boolean {
+  if (!now || !condition(now)) return false;
+  return !old || !condition(old);
+}
+
+/** Whether the object was added, or an update changed the part that `select` returns. */
+function wasAddedOrChanged<T>({ now, old }: HintChange<T>, select: (object: T) => unknown): boolean {
+  if (!now) return false;
+  return !old || !isEqual(select(now), select(old));
+}
+
 const relabelled = ({ now, old }: HintChange<Node>): boolean =>
   !!now && !isEqual(now.metadata.labels, old?.metadata.labels);
 const tolerationsChanged = ({ now, old }: HintChange<Pod>): boolean =>
@@ -76,16 +90,18 @@ const toSelectableNode = (node: Node): SelectableNode => ({
 const taintsAllow = (pod: Pod, node: Node): boolean =>
   !untoleratedTaint(pod.spec.tolerations, node.spec?.taints, ["NoSchedule", "NoExecute"]);
 
+const requestedResourcesOf = ({ requests }: PodInfo): string[] =>
+  ["cpu", "memory", "ephemeral-storage", ...requests.scalars.keys()].filter((name) => amountOf(requests, name) > 0);
+
 /** Whether the node's allocatable resources have grown, and are enough for the pod. */
 function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const allocatable = fromList(now.status?.allocatable);
-  const requestedResources = ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].filter(
-    (name) => amountOf(waiting.requests, name) > 0,
-  );
+  const requestedResources = requestedResourcesOf(waiting);
   const maxPods = Number(now.status?.allocatable?.pods ?? 0);
-  if (maxPods < 1 || requestedResources.some((name) => amountOf(waiting.requests, name) > amountOf(allocatable, name)))
-    return false;
+  const isInsufficient = (name: string): boolean => amountOf(waiting.requests, name) > amountOf(allocatable, name);
+  if (maxPods < 1 || requestedResources.some(isInsufficient)) return false;
+
   if (!old || maxPods > Number(old.status?.allocatable?.pods ?? 0)) return true;
   const before = fromList(old.status?.allocatable);
   return requestedResources.some((name) => amountOf(allocatable, name) > amountOf(before, name));
@@ -97,9 +113,7 @@ function makesRoom({ waiting, now, old }: HintChange<Pod>): boolean {
   if (!old) return false;
   const before = podRequests(old);
   const after = podRequests(now);
-  return ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].some(
-    (name) => amountOf(waiting.requests, name) > 0 && amountOf(before, name) > amountOf(after, name),
-  );
+  return requestedResourcesOf(waiting).some((name) => amountOf(before, name) > amountOf(after, name));
 }
 
 function freesPort({ waiting, now, old }: HintChange<Pod>): boolean {
@@ -126,8 +140,8 @@ function ownClaimChanged({ waiting, now, old }: HintChange<PersistentVolumeClaim
   );
 }
 
-const classTopologiesChanged = ({ now, old }: HintChange<StorageClass>): boolean =>
-  !!now && (!old || !isEqual(now.allowedTopologies, old.allowedTopologies));
+const classTopologiesChanged = (change: HintChange<StorageClass>): boolean =>
+  wasAddedOrChanged(change, ({ allowedTopologies }) => allowedTopologies);
 const zonesOf = (volume: PersistentVolume | undefined) => ZONE_LABELS.map((key) => volume?.metadata.labels?.[key]);
 
 const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
@@ -139,8 +153,16 @@ const hasNewDriver = ({ now, old }: HintChange<CSINode>): boolean =>
 
 /** Whether a driver's volume limit has increased. A missing limit counts as 0. */
 function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
+  if (!now) return false;
+  if (!old) return true;
   const before = volumeLimits(old);
-  return !!now && (!old || [...volumeLimits(now)].some(([driver, limit]) => limit > (before.get(driver) ?? 0)));
+  return [...volumeLimits(now)].some(([driver, limit]) => limit > (before.get(driver) ?? 0));
+}
+
+/** Whether a CSIStorageCapacity was added, or now allows larger volumes. A missing limit ranks below 0. */
+function hasMoreCapacity({ now, old }: HintChange<CSIStorageCapacity>): boolean {
+  if (!now) return false;
+  return !old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1);
 }
 
 /** Whether the changed pod started or stopped matching a spread constraint of the waiting pod. */
@@ -180,10 +202,12 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
     matchesAllTerms(waiting.affinity, waiting.pod, now) && !matchesAllTerms(waiting.affinity, waiting.pod, old);
   const stopsMatchingAntiAffinity =
     matchesAllTerms(waiting.antiAffinity, waiting.pod, old) && !matchesAllTerms(waiting.antiAffinity, waiting.pod, now);
-  const oldAntiAffinity = old?.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
   if (startsMatchingAffinity || stopsMatchingAntiAffinity) return true;
+
   // The anti-affinity of a deleted pod may have excluded the waiting pod.
-  return !now && !!old && matchesAllTerms(oldAntiAffinity, old, waiting.pod);
+  if (now || !old) return false;
+  const oldAntiAffinity = old.spec.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return matchesAllTerms(oldAntiAffinity, old, waiting.pod);
 }
 
 /**
@@ -193,32 +217,28 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
 function changesAffinityDomains({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const labelOf = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
-  const affinityDomainChanged = waiting.affinity.some(
-    ({ topologyKey: key }) => labelOf(now, key) !== undefined && labelOf(now, key) !== labelOf(old, key),
-  );
+  const enteredDomain = (key: string): boolean =>
+    labelOf(now, key) !== undefined && labelOf(now, key) !== labelOf(old, key);
+  const leftDomain = (key: string): boolean =>
+    labelOf(old, key) !== undefined && labelOf(now, key) !== labelOf(old, key);
   return (
-    affinityDomainChanged ||
-    waiting.antiAffinity.some(
-      ({ topologyKey: key }) => !old || (labelOf(old, key) !== undefined && labelOf(now, key) !== labelOf(old, key)),
-    )
+    waiting.affinity.some(({ topologyKey }) => enteredDomain(topologyKey)) ||
+    waiting.antiAffinity.some(({ topologyKey }) => !old || leftDomain(topologyKey))
   );
 }
 
 const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   NodeUnschedulable: {
-    Node: ({ now, old }) => !!now && !now.spec?.unschedulable && (!old || !!old.spec?.unschedulable),
+    Node: (change) => becameTrue(change, (node) => !node.spec?.unschedulable),
     Self: ({ now }) => (now?.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE)),
   },
   NodeName: { Node: wasAdded },
   TaintToleration: {
-    Node: ({ waiting, now, old }) => !!now && taintsAllow(waiting.pod, now) && !(old && taintsAllow(waiting.pod, old)),
+    Node: (change) => becameTrue(change, (node) => taintsAllow(change.waiting.pod, node)),
     Self: tolerationsChanged,
   },
   NodeAffinity: {
-    Node: ({ waiting, now, old }) =>
-      !!now &&
-      fitsNodeAffinity(waiting.pod.spec, toSelectableNode(now)) &&
-      !(old && fitsNodeAffinity(waiting.pod.spec, toSelectableNode(old))),
+    Node: (change) => becameTrue(change, (node) => fitsNodeAffinity(change.waiting.pod.spec, toSelectableNode(node))),
   },
   NodePorts: { Node: wasAdded, Pod: freesPort },
   NodeResourcesFit: {
@@ -242,10 +262,10 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   VolumeBinding: {
     Node: relabelled,
     Claim: ownClaimChanged,
-    Volume: ({ now }) => !!now,
+    Volume: wasAddedOrUpdated,
     Class: classTopologiesChanged,
     CSINode: migratedPluginsChanged,
-    Capacity: ({ now, old }) => !!now && (!old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1)),
+    Capacity: hasMoreCapacity,
   },
   // A new StorageClass may switch a claim to WaitForFirstConsumer. A new node cannot help the pod, but the retry
   // updates the node count in its scheduling message.
@@ -253,8 +273,8 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   VolumeZone: {
     Node: relabelled,
     Claim: ownClaimChanged,
-    Volume: ({ now, old }) => !!now && (!old || !isEqual(zonesOf(now), zonesOf(old))),
-    Class: ({ now, old }) => !!now && !old && now.volumeBindingMode === "WaitForFirstConsumer",
+    Volume: (change) => wasAddedOrChanged(change, zonesOf),
+    Class: (change) => wasAdded(change) && change.now?.volumeBindingMode === "WaitForFirstConsumer",
   },
   PodTopologySpread: {
     Node: changesSpreadDomains,
@@ -268,7 +288,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   },
   DynamicResources: {
     Node: (change) => relabelled(change) || !isEqual(change.now?.status?.allocatable, change.old?.status?.allocatable),
-    DeviceClass: ({ now }) => !!now,
+    DeviceClass: wasAddedOrUpdated,
     // Requeue when a claim frees its devices. Pods that use the changed claim are retried regardless of this hint.
     ResourceClaim: ({ now, old, waiting }) => {
       if (now?.status?.allocation || !old) return false;
@@ -276,10 +296,10 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
       const wasClaimDeleted = !now;
       return wasAllocated || (wasClaimDeleted && isClaimForPod(waiting.pod, old));
     },
-    ResourceSlice: ({ now }) => !!now,
+    ResourceSlice: wasAddedOrUpdated,
   },
   NodeDeclaredFeatures: {
-    Node: ({ now, old }) => !!now && (!old || !isEqual(declaredFeatures(now), declaredFeatures(old))),
+    Node: (change) => wasAddedOrChanged(change, declaredFeatures),
   },
 };
 

@@ -10,7 +10,7 @@ interface ZoneAddress {
 
 const MAX_NAME = 255;
 const MAX_LABEL = 63;
-/** The number of address bits in one label of a reverse name. */
+/** The number of address bits in one label of a reverse name, by IP version. */
 const LABEL_BITS = { 4: 8, 6: 4 } as const;
 
 /**
@@ -20,7 +20,8 @@ const LABEL_BITS = { 4: 8, 6: 4 } as const;
 export function isDomainName(name: string): boolean {
   if (name === "") return false;
   if (name === ".") return true;
-  // Length limits count bytes, so expand non-ASCII characters to their bytes.
+  // The length limits count bytes. Expand non-ASCII characters to their bytes, and reduce each escape sequence, such as
+  // `\.` or `\046`, to one placeholder.
   const bytes = Buffer.from(name.replace(/\.$/, ""))
     .toString("latin1")
     .replace(/\\(\d{3}|.)/gs, "x");
@@ -37,6 +38,12 @@ function parseCidr(text: string): { readonly address: DnsAddress; readonly bits:
   return address && bits <= address.bytes.length * 8 ? { address, bits } : undefined;
 }
 
+/** Builds a name such as `2.0.10.in-addr.arpa.` from the leading bytes (IPv4) or nibbles (IPv6) of an address. */
+function reverseZoneName(labelValues: readonly number[], isIPv4: boolean): string {
+  const labels = labelValues.toReversed().map((value) => value.toString(isIPv4 ? 10 : 16));
+  return [...labels, isIPv4 ? "in-addr.arpa." : "ip6.arpa."].join(".");
+}
+
 /**
  * Returns the reverse DNS zones of a network. There is one zone if the prefix length is a multiple of 8 bits (4 for
  * IPv6), and several otherwise.
@@ -47,19 +54,14 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
   // One value per label: a byte for IPv4, or a nibble for IPv6.
   const labelValues = [...address.bytes].flatMap((byte) => (isIPv4 ? [byte] : [byte >> 4, byte & 15]));
   const fullLabels = Math.floor(bits / bitsPerLabel);
-  const reverseZoneName = (labels: readonly number[]): string =>
-    [
-      ...labels.toReversed().map((value) => value.toString(isIPv4 ? 10 : 16)),
-      isIPv4 ? "in-addr" : "ip6",
-      "arpa",
-      "",
-    ].join(".");
+  const fixedValues = labelValues.slice(0, fullLabels);
   const remainingBits = bits % bitsPerLabel;
-  if (remainingBits === 0) return [reverseZoneName(labelValues.slice(0, fullLabels))];
+  if (remainingBits === 0) return [reverseZoneName(fixedValues, isIPv4)];
+
   // List every value that the partly masked label can take.
   const count = 2 ** (bitsPerLabel - remainingBits);
   const first = labelValues[fullLabels] - (labelValues[fullLabels] % count);
-  return Array.from({ length: count }, (_, i) => reverseZoneName([...labelValues.slice(0, fullLabels), first + i]));
+  return Array.from({ length: count }, (_, i) => reverseZoneName([...fixedValues, first + i], isIPv4));
 }
 
 /**
@@ -67,17 +69,19 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
  * CoreDNS plugin/normalize.go SplitHostPort.
  */
 export function splitHostPort(text: string): ZoneAddress {
+  if (text.endsWith(":")) throw new Error(`expecting data after last colon: ${JSON.stringify(text)}`);
   const colon = text.lastIndexOf(":");
-  if (colon >= 0 && colon === text.length - 1)
-    throw new Error(`expecting data after last colon: ${JSON.stringify(text)}`);
   const isPort = colon >= 0 && /^[+-]?\d+$/.test(text.slice(colon + 1));
   const port = isPort ? Number(text.slice(colon + 1)) : undefined;
   const name = isPort ? text.slice(0, colon) : text;
+
   if (Buffer.byteLength(name) > MAX_NAME)
     throw new Error(`specified zone is too long: ${Buffer.byteLength(name)} > ${MAX_NAME}`);
   if (!isDomainName(name)) throw new Error(`zone is not a valid domain name: ${name}`);
+
   const network = parseCidr(name);
   if (!network) return { hosts: [name], port };
+  // Reject IPv6 networks that start with `:` or `0`, such as `::/0`.
   if (name.startsWith(":") || (name.startsWith("0") && name.includes(":"))) throw new Error(`invalid CIDR ${name}`);
   return { hosts: reverseZones(network.address, network.bits), port };
 }
@@ -109,7 +113,10 @@ export function resolvePluginZones(args: readonly string[], zones: readonly stri
   });
 }
 
-/** Whether a name is the zone itself or below it. Both are in lower case, without the trailing dot. */
+/**
+ * Whether a name is the zone itself or below it. Both are in lower case, without the trailing dot, so the root zone is
+ * "".
+ */
 export const isInZone = (name: string, zone: string): boolean =>
   zone === "" || name === zone || name.endsWith(`.${zone}`);
 

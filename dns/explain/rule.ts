@@ -26,42 +26,56 @@ function relativeLabels(name: string, domain: string): readonly string[] | undef
   return endsWith(labels, zone) ? labels.slice(0, labels.length - zone.length) : undefined;
 }
 
+/** The number of labels in the longest service name, `_<port>._<protocol>.<service>.<namespace>.svc`. */
+const MAX_SERVICE_LABELS = 5;
+
+/** Splits the labels of `<service>.<namespace>.svc`, and returns any labels before them as `prefixLabels`. */
+function splitServiceName(labels: readonly string[]): { target: ServiceTarget; prefixLabels: readonly string[] } {
+  const [service, namespace] = labels.slice(-3, -1);
+  return { target: { namespace, service }, prefixLabels: labels.slice(0, -3) };
+}
+
+function explainEndpointName(
+  target: ServiceTarget,
+  endpoint: string,
+  answer: DnsAnswer,
+  zone: ZoneView,
+): DnsExplanation {
+  const { namespace, service } = target;
+  if (zone.endpoints(namespace, service, endpoint).length === 0) {
+    const endpointCount = zone.endpoints(namespace, service).length;
+    return { rule: `none of the ${endpointCount} published endpoints is named ${endpoint}`, target };
+  }
+  const rule = "one endpoint by its hostname, or by its address with dashes";
+  return {
+    rule: answer.answers.length > 0 ? rule : `${rule}: the name exists, but has no record of this type`,
+    target: { ...target, endpoint },
+  };
+}
+
 /**
  * Explains a name of the form `<service>.<namespace>.svc`, optionally preceded by `<endpoint>` or
  * `_<port>._<protocol>`.
  */
 function explainServiceName(labels: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
-  const [service, namespace] = labels.slice(-3, -1);
-  const prefixLabels = labels.slice(0, -3);
+  const { target, prefixLabels } = splitServiceName(labels);
+  const { namespace, service } = target;
   const zoneService = zone.service(namespace, service);
-  const target = { namespace, service };
   if (!zoneService) return { rule: `there is no service ${namespace}/${service}`, target };
   if (zoneService.kind === "ExternalName")
     return { rule: `an ExternalName service is an alias for another name: ${zoneService.externalName}`, target };
-  const endpointCount = zone.endpoints(namespace, service).length;
-  const description = zoneService.kind === "Headless" ? "a headless service" : "a service with a cluster IP";
-  if (prefixLabels.length === 1) {
-    const exists = zone.endpoints(namespace, service, prefixLabels[0]).length > 0;
-    if (!exists)
-      return { rule: `none of the ${endpointCount} published endpoints is named ${prefixLabels[0]}`, target };
-    const rule = "one endpoint by its hostname, or by its address with dashes";
-    return {
-      rule: answer.answers.length > 0 ? rule : `${rule}: the name exists, but has no record of this type`,
-      target: { ...target, endpoint: prefixLabels[0] },
-    };
-  }
+  if (prefixLabels.length === 1) return explainEndpointName(target, prefixLabels[0], answer, zone);
+
+  const isHeadless = zoneService.kind === "Headless";
+  const description = isHeadless ? "a headless service" : "a service with a cluster IP";
   if (answer.rcode === RCODE.NXDOMAIN) {
-    if (zoneService.kind === "Headless" && endpointCount === 0)
+    if (isHeadless && zone.endpoints(namespace, service).length === 0)
       return { rule: "a headless service without published endpoints: its name does not exist", target };
     return { rule: `${description}, which has no such port`, target };
   }
   if (answer.answers.length === 0)
     return { rule: `${description}: the name exists, but has no record of this type`, target };
-  return {
-    rule:
-      zoneService.kind === "Headless" ? "a headless service: one record per endpoint" : `${description}: that address`,
-    target,
-  };
+  return { rule: isHeadless ? "a headless service: one record per endpoint" : `${description}: that address`, target };
 }
 
 function explainClusterName(labels: readonly string[], answer: DnsAnswer, zone: ZoneView): DnsExplanation {
@@ -71,11 +85,12 @@ function explainClusterName(labels: readonly string[], answer: DnsAnswer, zone: 
   if (kind !== "svc" && kind !== "pod") return withoutTarget(`below the domain there are svc and pod, and no ${kind}`);
   if (labels.length === 1)
     return withoutTarget("an intermediate level: it has names below it, but no records of its own");
+
   const namespace = labels[labels.length - 2];
   if (!zone.hasNamespace(namespace)) return withoutTarget(`there is no namespace ${namespace}`);
   if (labels.length === 2) return withoutTarget("a namespace: it has names below it, but no records of its own");
   if (kind === "svc")
-    return labels.length > 5
+    return labels.length > MAX_SERVICE_LABELS
       ? withoutTarget("no service name has that many labels")
       : explainServiceName(labels, answer, zone);
   return withoutTarget(
@@ -83,6 +98,15 @@ function explainClusterName(labels: readonly string[], answer: DnsAnswer, zone: 
       ? "a pod's name encodes its address"
       : "the name encodes no address, no pod has that address, or pod names are disabled",
   );
+}
+
+function explainReverseLookup(answer: DnsAnswer, domain: string): DnsExplanation {
+  const record = answer.answers[0]?.data;
+  if (record?.type !== TYPE.PTR) return withoutTarget("no service and no endpoint has this address");
+  // The record points to a name of the form `[<endpoint>.]<service>.<namespace>.svc`.
+  const { target, prefixLabels } = splitServiceName(relativeLabels(record.target, domain) ?? []);
+  if (prefixLabels.length === 0) return { rule: "the address of a service", target };
+  return { rule: "the address of an endpoint", target: { ...target, endpoint: prefixLabels[0] } };
 }
 
 /** Explains a DNS answer, using only the data that produced it. `domain` must be lower case. */
@@ -95,15 +119,9 @@ export function explain(name: string, type: number, answer: DnsAnswer, zone: Zon
     );
   if (answer.by !== "kubernetes")
     return withoutTarget(`the plugin ${answer.by} answered${answer.error ? `: ${answer.error}` : ""}`);
+
   const labels = relativeLabels(name, domain);
   if (labels) return explainClusterName(labels, answer, zone);
   if (type !== TYPE.PTR) return withoutTarget("a reverse zone");
-  const record = answer.answers[0]?.data;
-  if (record?.type !== TYPE.PTR) return withoutTarget("no service and no endpoint has this address");
-  const targetLabels = relativeLabels(record.target, domain) ?? [];
-  // The target has the form `[<endpoint>.]<service>.<namespace>.svc`.
-  const [service, namespace] = targetLabels.slice(-3, -1);
-  return targetLabels.length > 3
-    ? { rule: "the address of an endpoint", target: { namespace, service, endpoint: targetLabels[0] } }
-    : { rule: "the address of a service", target: { namespace, service } };
+  return explainReverseLookup(answer, domain);
 }

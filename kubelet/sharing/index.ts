@@ -4,7 +4,7 @@
  */
 
 import { NODES, type Node } from "../../client/api.js";
-import type { Informers, ResourceClient } from "../../client/client.js";
+import type { Informer, Informers, ResourceClient } from "../../client/client.js";
 import type { Clock, Logger } from "../../client/component/types.js";
 import { forEachConcurrently } from "../../client/concurrently.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
@@ -56,58 +56,87 @@ const MEMBER_INDEX = "sharing/member";
 const RETRY_MS = 5000;
 const MAX_CONCURRENT_RENEWALS = 50;
 
-export function shareByLeases({
-  informers,
-  leases: client,
-  random,
-  identity,
-  ownNodes,
-  isShared,
-  ...timing
-}: SharingOptions): Sharing {
-  const { clock, log } = timing;
-  const now = (): number => clock.now();
-  const nodes = informers.informer<Node>(NODES);
-  const leases = informers.informer<NodeLease>(LEASES);
-  leases.addIndex(MEMBER_INDEX, ({ metadata }) =>
-    metadata.labels?.[MEMBER_LABEL] === undefined ? [] : [MEMBER_LABEL],
-  );
-  const nodeLeases = new HeldLeases({ client, informer: leases, identity, now });
-  const memberLease = new HeldLeases({ client, informer: leases, identity, now });
-  const memberName = `mockube-process-${identity}`;
-  const expiry = new Expiry(now, memberName);
-  let isStopping = false;
+/** This process as a member of the group that shares the nodes. `shareByLeases` calls its periodic tasks. */
+class SharingMember {
+  private readonly nodes: Informer<Node>;
+  private readonly leases: Informer<NodeLease>;
+  private readonly nodeLeases: HeldLeases;
+  private readonly memberLease: HeldLeases;
+  private readonly memberName: string;
+  private readonly expiry: Expiry;
+  private readonly limitConcurrency = createLimiter(MAX_CONCURRENT_RENEWALS);
+  /** The renewals in progress, by node name. */
+  readonly renewals = new Map<string, Promise<unknown>>();
+  /** Once set, no node's Lease is acquired or renewed. */
+  isStopping = false;
 
-  const dropNode = (name: string): void => {
-    nodeLeases.forget(name);
-    ownNodes.delete(name);
-  };
-  const renew = async (name: string): Promise<void> => {
+  constructor(private readonly options: SharingOptions) {
+    const { informers, leases: client, identity, clock } = options;
+    const now = (): number => clock.now();
+    this.nodes = informers.informer<Node>(NODES);
+    this.leases = informers.informer<NodeLease>(LEASES);
+    this.leases.addIndex(MEMBER_INDEX, ({ metadata }) =>
+      metadata.labels?.[MEMBER_LABEL] === undefined ? [] : [MEMBER_LABEL],
+    );
+    this.nodeLeases = new HeldLeases({ client, informer: this.leases, identity, now });
+    this.memberLease = new HeldLeases({ client, informer: this.leases, identity, now });
+    this.memberName = `mockube-process-${identity}`;
+    this.expiry = new Expiry(now, this.memberName);
+  }
+
+  /**
+   * Tracks the expiry of all Leases, and drops the nodes that other processes take over. Returns a function that stops
+   * watching.
+   */
+  watchLeases(): () => void {
+    const { leases, expiry, nodeLeases } = this;
+    return leases.handle({
+      add: (lease) => expiry.observe(lease),
+      update: (lease) => {
+        expiry.observe(lease);
+        if (nodeLeases.isLost(lease)) this.dropNode(lease.metadata.name ?? "");
+      },
+      delete: (lease) => expiry.forget(lease),
+    });
+  }
+
+  private dropNode(name: string): void {
+    this.nodeLeases.forget(name);
+    this.options.ownNodes.delete(name);
+  }
+
+  /** Starts the due renewals without awaiting them, so that a hanging request does not delay other nodes. */
+  async startRenewals(): Promise<void> {
+    const { nodeLeases, renewals } = this;
+    for (const name of nodeLeases.due()) {
+      if (renewals.has(name)) continue;
+      const renewal = this.limitConcurrency(() => this.renewNodeLease(name)).finally(() => renewals.delete(name));
+      renewals.set(name, renewal);
+    }
+  }
+
+  private async renewNodeLease(name: string): Promise<void> {
+    const { nodes, nodeLeases } = this;
+    const { random, log } = this.options;
     const node = nodes.get("", name);
     // A stopped node's Lease is not renewed, but the node stays assigned to this process.
-    if (isStopping || (node && isStopped(node))) return;
+    if (this.isStopping || (node && isStopped(node))) return;
     try {
       const isStillHeld = node && (await nodeLeases.renew(name, nodeOwnerMetadata(node)));
-      if (!isStillHeld) dropNode(name);
+      if (!isStillHeld) this.dropNode(name);
     } catch (error) {
       nodeLeases.postpone(name, random() * RETRY_MS);
       log.warn({ node: name, error: describeError(error) }, "cannot renew the Lease of a node");
     }
-  };
-  const renewals = new Map<string, Promise<unknown>>();
-  const limit = createLimiter(MAX_CONCURRENT_RENEWALS);
-  /** Starts the due renewals without awaiting them, so that a hanging request does not delay other nodes. */
-  const startRenewals = async (): Promise<void> => {
-    for (const name of nodeLeases.due()) {
-      if (renewals.has(name)) continue;
-      const renewal = limit(() => renew(name)).finally(() => renewals.delete(name));
-      renewals.set(name, renewal);
-    }
-  };
-  const renewMembership = async (): Promise<void> => {
+  }
+
+  async renewMembership(): Promise<void> {
+    const { leases, memberLease, memberName, expiry } = this;
+    const { leases: client } = this.options;
     const metadata = { labels: { [MEMBER_LABEL]: "member" } };
     if (!memberLease.has(memberName)) await memberLease.acquire(memberName, metadata);
     else if (memberLease.due().length > 0) await memberLease.renew(memberName, metadata);
+
     // Delete expired membership Leases. Otherwise a newly started process would count dead members as alive for a full
     // lease duration.
     const expired = leases.byIndex(MEMBER_INDEX, MEMBER_LABEL).filter((lease) => expiry.isExpired(lease));
@@ -116,85 +145,109 @@ export function shareByLeases({
         .delete(LEASE_NAMESPACE, name, { preconditions: { resourceVersion } })
         .catch(ignoreErrors(isNotFound, isConflict)),
     );
-  };
+  }
 
-  /** Returns the process that runs a node, if any. A stopped node keeps its holder even if its Lease has expired. */
-  const holderOf = (node: Node): string | undefined => {
-    const { name = "" } = node.metadata;
-    if (nodeLeases.has(name)) return identity;
-    const lease = nodeLeases.find(name);
-    return lease && (isStopped(node) || !expiry.isExpired(lease)) ? lease.spec?.holderIdentity : undefined;
-  };
   /** Acquires this process's share of the free nodes, and hands its surplus nodes to other processes. */
-  const rebalance = async (): Promise<void> => {
+  async rebalance(): Promise<void> {
+    const { nodes, nodeLeases } = this;
+    const { identity, ownNodes, isShared } = this.options;
     const sharedNodes = nodes.list().filter((node) => isShared(node) && !node.metadata.deletionTimestamp);
-    const holders = sharedNodes.map((node) => ({ name: node.metadata.name ?? "", holder: holderOf(node) }));
-    // Adopt the nodes that another process has handed over.
+    const holders = sharedNodes.map((node) => ({ name: node.metadata.name ?? "", holder: this.holderOf(node) }));
+
+    // Adopt the nodes that another process has handed over. Their Leases are due for renewal at once.
     for (const { name, holder } of holders) {
       const lease = holder === identity && !nodeLeases.has(name) ? nodeLeases.find(name) : undefined;
       if (!lease) continue;
       nodeLeases.track(name, lease, 0);
       await ownNodes.add(name);
     }
-    const members = leases
-      .byIndex(MEMBER_INDEX, MEMBER_LABEL)
-      .flatMap((lease) => (expiry.isExpired(lease) ? [] : (lease.spec?.holderIdentity ?? [])));
-    const { take, pass } = shareNodes(holders, [...new Set([identity, ...members])], identity);
-    await forEachConcurrently(take, async (name) => {
-      const node = nodes.get("", name);
-      if (!node || isStopping) return;
-      const isAcquired = await nodeLeases.acquire(name, nodeOwnerMetadata(node), random() * SPREAD_MS);
-      if (isAcquired) await ownNodes.add(name);
-    });
+
+    const { take, pass } = shareNodes(holders, this.listLiveMembers(), identity);
+    await forEachConcurrently(take, (name) => this.acquireNode(name));
     await forEachConcurrently(pass, async ({ node, to }) => {
       // Stop the node's pods here before the other process starts them.
       ownNodes.delete(node);
       await nodeLeases.handOver(node, to);
     });
-  };
+  }
 
-  const unsubscribe = leases.handle({
-    add: (lease) => expiry.observe(lease),
-    update(lease) {
-      expiry.observe(lease);
-      if (nodeLeases.isLost(lease)) dropNode(lease.metadata.name ?? "");
-    },
-    delete: (lease) => expiry.forget(lease),
-  });
+  /** Returns the process that runs a node, if any. A stopped node keeps its holder even if its Lease has expired. */
+  private holderOf(node: Node): string | undefined {
+    const { nodeLeases, expiry } = this;
+    const { name = "" } = node.metadata;
+    if (nodeLeases.has(name)) return this.options.identity;
+    const lease = nodeLeases.find(name);
+    return lease && (isStopped(node) || !expiry.isExpired(lease)) ? lease.spec?.holderIdentity : undefined;
+  }
+
+  /** Returns the identities of this process and of all others whose membership Lease has not expired. */
+  private listLiveMembers(): string[] {
+    const liveLeases = this.leases.byIndex(MEMBER_INDEX, MEMBER_LABEL).filter((lease) => !this.expiry.isExpired(lease));
+    const identities = liveLeases.flatMap((lease) => lease.spec?.holderIdentity ?? []);
+    return [...new Set([this.options.identity, ...identities])];
+  }
+
+  private async acquireNode(name: string): Promise<void> {
+    const { nodes, nodeLeases } = this;
+    const { random, ownNodes } = this.options;
+    const node = nodes.get("", name);
+    if (!node || this.isStopping) return;
+    const isAcquired = await nodeLeases.acquire(name, nodeOwnerMetadata(node), random() * SPREAD_MS);
+    if (isAcquired) await ownNodes.add(name);
+  }
+
+  /** Stops running all nodes, and gives up their Leases and the membership Lease. */
+  async leave(): Promise<void> {
+    const { nodeLeases, memberName } = this;
+    const { leases: client, ownNodes, log } = this.options;
+    const names = nodeLeases.names();
+    for (const name of names) ownNodes.delete(name);
+    try {
+      await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
+      await forEachConcurrently(names, (name) => nodeLeases.handOver(name, undefined));
+    } catch (error) {
+      // Use the field name `reason` instead of `error`, because log lines with an `error` field are suppressed during
+      // an outage.
+      log.warn(
+        { reason: describeError(error) },
+        "cannot release the Leases: other processes take the nodes when they expire",
+      );
+    }
+  }
+}
+
+export function shareByLeases(options: SharingOptions): Sharing {
+  const member = new SharingMember(options);
+  const unsubscribe = member.watchLeases();
+
   const membershipLoop = repeat(
-    renewMembership,
+    () => member.renewMembership(),
     RENEWAL_CHECK_INTERVAL_MS,
     "cannot renew the Lease of this process",
-    timing,
+    options,
   );
-  const renewalLoop = repeat(startRenewals, RENEWAL_CHECK_INTERVAL_MS, "cannot renew the Leases of nodes", timing);
+  const renewalLoop = repeat(
+    () => member.startRenewals(),
+    RENEWAL_CHECK_INTERVAL_MS,
+    "cannot renew the Leases of nodes",
+    options,
+  );
   const rebalanceLoop = membershipLoop.firstRun.then(() =>
-    repeat(rebalance, REBALANCE_INTERVAL_MS, "cannot share the nodes with other processes", timing),
+    repeat(() => member.rebalance(), REBALANCE_INTERVAL_MS, "cannot share the nodes with other processes", options),
   );
+
   return {
     firstRun: rebalanceLoop.then(({ firstRun }) => firstRun),
     async stop() {
-      isStopping = true;
+      member.isStopping = true;
       await Promise.all([
         rebalanceLoop.then(({ stop }) => stop()),
         membershipLoop.stop(),
         renewalLoop.stop(),
-        ...renewals.values(),
+        ...member.renewals.values(),
       ]);
       unsubscribe();
-      const names = nodeLeases.names();
-      for (const name of names) ownNodes.delete(name);
-      try {
-        await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
-        await forEachConcurrently(names, (name) => nodeLeases.handOver(name, undefined));
-      } catch (error) {
-        // Use the field name `reason` instead of `error`, because log lines with an `error` field are suppressed during
-        // an outage.
-        log.warn(
-          { reason: describeError(error) },
-          "cannot release the Leases: other processes take the nodes when they expire",
-        );
-      }
+      await member.leave();
     },
   };
 }

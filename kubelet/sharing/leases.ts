@@ -81,33 +81,31 @@ export class HeldLeases {
   async acquire(name: string, metadata: object, renewInMs?: number): Promise<boolean> {
     const { identity } = this.options;
     const lease = this.find(name);
-    const acquired = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(
-      ignoreErrors(isConflict, isAlreadyExists, isNotFound),
-    );
+    const request = lease ? this.write(lease, identity) : this.create(name, metadata);
+    const acquired = await request.catch(ignoreErrors(isConflict, isAlreadyExists, isNotFound));
     if (acquired) this.track(name, acquired, renewInMs);
     return acquired !== undefined;
   }
 
-  /** Renews a Lease. Returns false if another process holds it. */
+  /** Renews a Lease, or recreates it with `metadata` if it was deleted. Returns false if another process holds it. */
   async renew(name: string, metadata: object): Promise<boolean> {
     const { client, identity } = this.options;
     const entry = this.held.get(name);
     if (!entry) return false;
     const trackIfStillHeld = (lease: NodeLease, renewInMs?: number): void => {
-      // the Lease may have been passed on or lost while the request was under way
+      // The Lease may have been handed over or lost while the request was in progress.
       if (this.held.has(name)) this.track(name, lease, renewInMs);
     };
     try {
       trackIfStillHeld(await this.write(entry.lease, identity));
     } catch (error) {
       if (isNotFound(error)) trackIfStillHeld(await this.create(name, metadata));
-      else if (!isConflict(error)) throw error;
-      else {
+      else if (isConflict(error)) {
         const latest = await client.get(LEASE_NAMESPACE, name);
         if (latest.spec?.holderIdentity !== identity) return false;
         // This process still holds the Lease, but had an outdated copy. Make the renewal due again at once.
         trackIfStillHeld(latest, 0);
-      }
+      } else throw error;
     }
     return true;
   }
@@ -115,8 +113,9 @@ export class HeldLeases {
   /** Hands a Lease to another process, or releases it if `to` is undefined. */
   async handOver(name: string, to: string | undefined): Promise<void> {
     const entry = this.held.get(name);
+    if (!entry) return;
     this.held.delete(name);
-    const updated = entry && (await this.write(entry.lease, to).catch(ignoreErrors(isConflict, isNotFound)));
+    const updated = await this.write(entry.lease, to).catch(ignoreErrors(isConflict, isNotFound));
     if (updated) this.handedOver.set(name, updated);
   }
 

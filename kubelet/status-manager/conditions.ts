@@ -35,16 +35,13 @@ const formatNames = (list: readonly string[]): string => `[${list.join(" ")}]`;
 function initializedCondition(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
   // Initialization is complete once any main container has run.
-  if (
-    runtime.containers.some(
-      (container) => container.role === "main" && (container.state.kind !== "waiting" || container.last),
-    )
-  )
-    return TRUE;
+  const hasMainContainerRun = runtime.containers.some(
+    ({ role, state, last: previousRun }) => role === "main" && (state.kind !== "waiting" || previousRun),
+  );
+  if (hasMainContainerRun) return TRUE;
+
   const incomplete = runtime.containers
-    .filter((container) =>
-      container.role === "init" ? !container.ready : container.role === "sidecar" && !container.started,
-    )
+    .filter(({ role, ready, started }) => (role === "init" && !ready) || (role === "sidecar" && !started))
     .map((container) => container.spec.name);
   return incomplete.length > 0
     ? falseBecause("ContainersNotInitialized", `containers with incomplete status: ${formatNames(incomplete)}`)
@@ -100,49 +97,45 @@ function allRestarting(runtime: PodRuntime, phase: string): ConditionState {
   };
 }
 
+/** Builds one condition. Its transition time changes only if its status differs from the pod's current one. */
+function buildCondition(pod: Pod, type: string, state: ConditionState, now: string): PodCondition {
+  const { generation } = pod.metadata;
+  const { status, reason, message } = state;
+  const before = pod.status?.conditions?.find((condition) => condition.type === type);
+  return {
+    type,
+    ...(generation ? { observedGeneration: generation } : {}),
+    status,
+    lastProbeTime: NO_TIME,
+    lastTransitionTime: before?.status === status ? (before.lastTransitionTime ?? now) : now,
+    ...(reason ? { reason } : {}),
+    ...(message ? { message } : {}),
+  };
+}
+
 /**
- * Builds the pod's conditions: first those written by other clients, then the kubelet's own. A condition's transition
- * time changes only if its status does. Source: kubelet_pods.go generateAPIPodStatus, status_manager.go mergePodStatus.
+ * Builds the pod's conditions: first those written by other clients, then the kubelet's own. Source: kubelet_pods.go
+ * generateAPIPodStatus, status_manager.go mergePodStatus.
  */
 export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now: string): PodCondition[] {
   const old: readonly PodCondition[] = pod.status?.conditions ?? [];
-  const disrupted = runtime.failure?.disruption ? runtime.failure : undefined;
-  const otherConditions = old.filter(
-    (condition) =>
-      !(KUBELET_CONDITIONS as readonly string[]).includes(condition.type) &&
-      !(disrupted && condition.type === DISRUPTION_TARGET),
-  );
-  const generation = pod.metadata.generation;
-  const buildCondition = (type: string, verdict: ConditionState): PodCondition => {
-    const before = old.find((condition) => condition.type === type);
-    return {
-      type,
-      ...(generation ? { observedGeneration: generation } : {}),
-      status: verdict.status,
-      lastProbeTime: NO_TIME,
-      lastTransitionTime: before?.status === verdict.status ? (before.lastTransitionTime ?? now) : now,
-      ...(verdict.reason ? { reason: verdict.reason } : {}),
-      ...(verdict.message ? { message: verdict.message } : {}),
-    };
+  const disruption = runtime.failure?.disruption ? runtime.failure : undefined;
+  const isWrittenHere = (type: string): boolean =>
+    (KUBELET_CONDITIONS as readonly string[]).includes(type) ||
+    (disruption !== undefined && type === DISRUPTION_TARGET);
+  const otherConditions = old.filter(({ type }) => !isWrittenHere(type));
+
+  const conditions = [...otherConditions];
+  const add = (type: string, state: ConditionState): void => {
+    conditions.push(buildCondition(pod, type, state, now));
   };
-  const conditions = [
-    ...otherConditions,
-    ...(disrupted
-      ? [
-          buildCondition(DISRUPTION_TARGET, {
-            status: "True",
-            reason: "TerminationByKubelet",
-            message: disrupted.message,
-          }),
-        ]
-      : []),
-    buildCondition("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" }),
-    buildCondition("Initialized", initializedCondition(runtime, phase)),
-    buildCondition("Ready", readyConditionState(pod, runtime, phase, otherConditions)),
-    buildCondition("ContainersReady", containersReady(runtime, phase)),
-    buildCondition("PodScheduled", TRUE),
-  ];
-  if (couldRestartAll(pod.spec))
-    conditions.push(buildCondition("AllContainersRestarting", allRestarting(runtime, phase)));
+  if (disruption)
+    add(DISRUPTION_TARGET, { status: "True", reason: "TerminationByKubelet", message: disruption.message });
+  add("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" });
+  add("Initialized", initializedCondition(runtime, phase));
+  add("Ready", readyConditionState(pod, runtime, phase, otherConditions));
+  add("ContainersReady", containersReady(runtime, phase));
+  add("PodScheduled", TRUE);
+  if (couldRestartAll(pod.spec)) add("AllContainersRestarting", allRestarting(runtime, phase));
   return conditions;
 }

@@ -74,18 +74,24 @@ export class NodeDisk {
   setUp({ path, type = "" }: HostPath): string | undefined {
     const normalized = cleanPath(path);
     const description = TYPE_DESCRIPTIONS[type];
+    // A hostPath without a type is not checked.
     if (description === undefined) return undefined;
+
     if (type.endsWith("OrCreate") && this.kindOf(normalized) === undefined) {
       if (type === "DirectoryOrCreate") this.createPath(normalized, "directory");
       else if (this.kindOf(parentOf(normalized)) === undefined) return `open ${path}: no such file or directory`;
       else this.createPath(normalized, "file");
     }
-    const kind = this.kindOf(normalized);
+    return this.hasType(normalized, type) ? undefined : `hostPath type check failed: ${path} is not ${description}`;
+  }
+
+  private hasType(path: string, type: string): boolean {
+    const kind = this.kindOf(path);
+    if (kind === "any") return true;
+    if (type === "Directory" || type === "DirectoryOrCreate") return kind === "directory";
+    if (type === "File" || type === "FileOrCreate") return kind === "file";
     // In a system directory, a regular file is also accepted as a socket or device.
-    const isStandIn =
-      kind === "file" && type !== "Directory" && type !== "DirectoryOrCreate" && isSystemPath(normalized);
-    const matchesType = kind === "any" || isStandIn || (kind !== undefined && description === `a ${kind}`);
-    return matchesType ? undefined : `hostPath type check failed: ${path} is not ${description}`;
+    return kind === "file" && isSystemPath(path);
   }
 
   /**
@@ -116,6 +122,7 @@ export class NodeDisk {
 
   private createPath(path: string, kind: HostPathKind): void {
     this.create(path, kind);
+    // If the host's disk still lacks the path, simulate it and its missing parent directories.
     for (let ancestor = path; this.kindOf(ancestor) === undefined; ancestor = parentOf(ancestor))
       this.simulatedPaths.set(ancestor, ancestor === path ? kind : "directory");
   }

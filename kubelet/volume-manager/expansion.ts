@@ -31,10 +31,12 @@ const EXPANSION_DURATION = { brisk: 300, real: 1500 };
 export function nodeExpansionSize(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
   if (!volume.spec.csi && !volume.metadata.annotations?.[MIGRATED_TO]) return undefined;
+
   const claimSize = claim.status.capacity?.storage;
   const volumeSize = volume.spec.capacity?.storage;
   if (claimSize === undefined || volumeSize === undefined || compareQuantity(claimSize, volumeSize) >= 0)
     return undefined;
+
   const state = resizeState(claim);
   const allocated = claim.status.allocatedResources?.storage;
   if (!state && allocated === undefined) return volumeSize;
@@ -57,6 +59,31 @@ interface NodeExpansion {
   /** Starts expanding the claim's file system if that is needed. Returns whether the pod must wait for it. */
   startExpansionIfNeeded(pod: Pod, name: string): boolean;
   stop(): void;
+}
+
+/** Changes a claim's status, unless the claim was replaced by another one with the same name. */
+function updateClaimStatus(
+  client: Client,
+  claim: PersistentVolumeClaim,
+  change: (current: PersistentVolumeClaim) => PersistentVolumeClaim,
+): Promise<PersistentVolumeClaim> {
+  const { namespace = "", name = "", uid } = claim.metadata;
+  return client
+    .resource<PersistentVolumeClaim>(CLAIMS)
+    .modify(namespace, name, (current) => (current.metadata.uid === uid ? change(current) : undefined), {
+      subresource: "status",
+    });
+}
+
+function recordExpansionEvents(events: EventRecorder, pod: Pod, claim: PersistentVolumeClaim): void {
+  const text = `MountVolume.NodeExpandVolume succeeded for volume "${claim.spec.volumeName}" ${pod.spec.nodeName}`;
+  events.event({ apiVersion: "v1", kind: "Pod", ...pod }, "Normal", "FileSystemResizeSuccessful", text);
+  events.event(
+    { apiVersion: "v1", kind: "PersistentVolumeClaim", ...claim },
+    "Normal",
+    "FileSystemResizeSuccessful",
+    text,
+  );
 }
 
 /** Grows file systems on all nodes. */
@@ -84,38 +111,19 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
       startedAt.delete(key);
       return undefined;
     }
+
     const node = pod.spec.nodeName as string;
-    const updateClaimStatus = (
-      change: (current: PersistentVolumeClaim) => PersistentVolumeClaim,
-    ): Promise<PersistentVolumeClaim> =>
-      options
-        .client(node)
-        .resource<PersistentVolumeClaim>(CLAIMS)
-        .modify(
-          namespace,
-          name,
-          (current) => (current.metadata.uid === claim.metadata.uid ? change(current) : undefined),
-          {
-            subresource: "status",
-          },
-        );
     const since = startedAt.get(key);
     if (since === undefined) {
       startedAt.set(key, ctx.clock.now());
-      if (resizeState(claim) === "NodeResizePending") await updateClaimStatus(markNodeResizeInProgress);
+      if (resizeState(claim) === "NodeResizePending")
+        await updateClaimStatus(options.client(node), claim, markNodeResizeInProgress);
     }
     const remainingMs = (since ?? ctx.clock.now()) + atPace(EXPANSION_DURATION, options.pace) - ctx.clock.now();
     if (remainingMs > 0) return { requeueAfterMs: remainingMs };
-    const text = `MountVolume.NodeExpandVolume succeeded for volume "${claim.spec.volumeName}" ${node}`;
-    const events = options.recorder(node);
-    events.event({ apiVersion: "v1", kind: "Pod", ...pod }, "Normal", "FileSystemResizeSuccessful", text);
-    events.event(
-      { apiVersion: "v1", kind: "PersistentVolumeClaim", ...claim },
-      "Normal",
-      "FileSystemResizeSuccessful",
-      text,
-    );
-    await updateClaimStatus((current) => markResizeFinished(current, size));
+
+    recordExpansionEvents(options.recorder(node), pod, claim);
+    await updateClaimStatus(options.client(node), claim, (current) => markResizeFinished(current, size));
     startedAt.delete(key);
     return undefined;
   };
@@ -135,7 +143,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
   const enqueue = (claim: PersistentVolumeClaim): void => {
     if (pendingSizeOf(claim)) queue.add(keyOf(claim));
   };
-  const stop = claims.handle({
+  const unsubscribe = claims.handle({
     canWait: true,
     add: enqueue,
     update: enqueue,
@@ -149,7 +157,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
       return true;
     },
     stop() {
-      stop();
+      unsubscribe();
       queue.stop();
     },
   };

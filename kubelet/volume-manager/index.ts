@@ -16,7 +16,7 @@ import {
   type Pod,
   VOLUMES,
 } from "../../client/api.js";
-import type { Client } from "../../client/client.js";
+import type { Client, Informer, Informers } from "../../client/client.js";
 import type { ControllerContext, EventRecorder, RunningController } from "../../client/component/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import type { CertificateProjections } from "../certificates/index.js";
@@ -89,13 +89,106 @@ export interface VolumeManager extends RunningController {
 
 const BY_CLAIM = "kubelet/claim";
 
+/** Answers questions about the volumes of pods, from the cluster's objects and the nodes' disks. */
+class PodVolumeInspector {
+  private readonly pods: Informer<Pod>;
+  private readonly nodes: Informer<Node>;
+  private readonly claims: Informer<PersistentVolumeClaim>;
+  private readonly volumes: Informer<PersistentVolume>;
+  private readonly drivers: Informer<CSIDriver>;
+
+  constructor(
+    informers: Informers,
+    private readonly disks: PerNode<NodeDisk>,
+    private readonly options: VolumeManagerOptions,
+  ) {
+    this.pods = informers.informer<Pod>(PODS);
+    this.nodes = informers.informer<Node>(NODES);
+    this.claims = informers.informer<PersistentVolumeClaim>(CLAIMS);
+    this.volumes = informers.informer<PersistentVolume>(VOLUMES);
+    this.drivers = informers.informer<CSIDriver>(CSI_DRIVERS);
+    this.pods.addIndex(BY_CLAIM, (pod) =>
+      pod.spec?.nodeName ? claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : [],
+    );
+  }
+
+  /** Returns lookups for the pod's claims and their volumes, and the disk of its node. */
+  storageOf({ metadata: { namespace = "" }, spec: { nodeName = "" } }: Pod) {
+    const { claims, volumes, disks } = this;
+    return {
+      claim: (name: string) => claims.get(namespace, name),
+      volume: (name: string) => volumes.get("", name),
+      disk: disks.getOrCreate(nodeName),
+    };
+  }
+
+  /** Returns the name of the PersistentVolume that one of the pod's claims is bound to, or "" if there is none. */
+  boundVolumeName(pod: Pod, claim = ""): string {
+    return this.claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
+  }
+
+  unboundClaimsOf(pod: Pod): string[] {
+    return claimsOf(pod).filter(
+      (name) => this.claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound",
+    );
+  }
+
+  unmountableVolumesOf(pod: Pod): VolumeFailure[] {
+    return findUnmountableVolumes(pod, this.storageOf(pod));
+  }
+
+  configFailuresOf(pod: Pod): VolumeFailure[] {
+    return findVolumeFailures(pod, this.options.lookup(pod.metadata.namespace ?? ""), this.options.certificates);
+  }
+
+  setUpFailuresOf(pod: Pod): SetUpFailure[] {
+    const { nodes, drivers, options } = this;
+    return findSetUpFailures(pod, {
+      ...this.storageOf(pod),
+      labels: nodes.get("", pod.spec.nodeName ?? "")?.metadata.labels ?? {},
+      driver: (name) => drivers.get("", name),
+      isSecretMissing(namespace, name) {
+        const canLookUp = !options.isRemote || namespace === pod.metadata.namespace;
+        return canLookUp && !options.lookup(namespace)("Secret", name);
+      },
+      isMountedElsewhere: (claim) => this.neighboursOf(pod, claim).some((other) => this.hasMounted(other)),
+      isProvisionedPath: (volume) => options.isProvisionedPath?.(volume, pod.spec.nodeName ?? "") ?? false,
+    });
+  }
+
+  /** Returns the pods that have mounted a claim, or can begin to mount their volumes. */
+  usersOf(namespace: string, claim: string): Pod[] {
+    return this.pods.byIndex(BY_CLAIM, `${namespace}/${claim}`).filter((pod) => {
+      if (!this.nodes.get("", pod.spec.nodeName ?? "") || isPodTerminal(pod)) return false;
+      const runtime = this.options.runtimeOf(pod);
+      return !runtime.terminated && (runtime.mounted || this.unmountableVolumesOf(pod).length === 0);
+    });
+  }
+
+  /** Returns the other pods on the node that need one of this pod's ReadWriteOncePod volumes. */
+  competitorsOf(pod: Pod): Pod[] {
+    return claimsOf(pod).flatMap((claim) => {
+      const volume = this.volumes.get("", this.boundVolumeName(pod, claim));
+      return volume && isForOnePod(volume) ? this.neighboursOf(pod, claim) : [];
+    });
+  }
+
+  /** The other pods on the pod's node that use the claim. */
+  private neighboursOf({ metadata, spec }: Pod, claim: string): Pod[] {
+    return this.pods
+      .byIndex(BY_CLAIM, `${metadata.namespace}/${claim}`)
+      .filter((other) => other.metadata.uid !== metadata.uid && other.spec.nodeName === spec.nodeName);
+  }
+
+  private hasMounted(pod: Pod): boolean {
+    if (isPodTerminal(pod)) return false;
+    const { mounted, terminated } = this.options.runtimeOf(pod);
+    return Boolean(mounted) && !terminated;
+  }
+}
+
 export function createVolumeManager(ctx: ControllerContext, options: VolumeManagerOptions): VolumeManager {
-  const { client, recorder, pace, find, runtimeOf, wake } = options;
-  const pods = ctx.informers.informer<Pod>(PODS);
-  const nodes = ctx.informers.informer<Node>(NODES);
-  const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
-  const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
-  const drivers = ctx.informers.informer<CSIDriver>(CSI_DRIVERS);
+  const { client, recorder, pace, find, wake } = options;
   const disks = new PerNode(
     (node) =>
       new NodeDisk(
@@ -103,48 +196,13 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
         (path, kind) => options.createOnDisk?.(node, path, kind),
       ),
   );
-  pods.addIndex(BY_CLAIM, (pod) =>
-    pod.spec?.nodeName ? claimsOf(pod).map((name) => `${pod.metadata.namespace}/${name}`) : [],
-  );
-
-  const storageOf = ({ metadata: { namespace = "" }, spec: { nodeName = "" } }: Pod) => ({
-    claim: (name: string) => claims.get(namespace, name),
-    volume: (name: string) => volumes.get("", name),
-    disk: disks.getOrCreate(nodeName),
-  });
-  const findConfigFailures = (pod: Pod): VolumeFailure[] =>
-    findVolumeFailures(pod, options.lookup(pod.metadata.namespace ?? ""), options.certificates);
-  const unmountableVolumesOf = (pod: Pod): VolumeFailure[] => findUnmountableVolumes(pod, storageOf(pod));
-  /** The other pods on the pod's node that use the claim. */
-  const neighboursOf = ({ metadata, spec }: Pod, claim: string): Pod[] =>
-    pods
-      .byIndex(BY_CLAIM, `${metadata.namespace}/${claim}`)
-      .filter((other) => other.metadata.uid !== metadata.uid && other.spec.nodeName === spec.nodeName);
-  const hasMounted = (pod: Pod): boolean => {
-    const runtime = isPodTerminal(pod) ? undefined : runtimeOf(pod);
-    return !!runtime?.mounted && !runtime.terminated;
-  };
-  const setUpFailuresOf = (pod: Pod): SetUpFailure[] =>
-    findSetUpFailures(pod, {
-      ...storageOf(pod),
-      labels: nodes.get("", pod.spec.nodeName ?? "")?.metadata.labels ?? {},
-      driver: (name) => drivers.get("", name),
-      isSecretMissing: (namespace, name) =>
-        (!options.isRemote || namespace === pod.metadata.namespace) && !options.lookup(namespace)("Secret", name),
-      isMountedElsewhere: (claim) => neighboursOf(pod, claim).some(hasMounted),
-      isProvisionedPath: (volume) => options.isProvisionedPath?.(volume, pod.spec.nodeName ?? "") ?? false,
-    });
+  const inspector = new PodVolumeInspector(ctx.informers, disks, options);
 
   const expansion = runExpansion(ctx, {
     pace,
     client,
     recorder,
-    users: (namespace, name) =>
-      pods.byIndex(BY_CLAIM, `${namespace}/${name}`).filter((pod) => {
-        if (!nodes.get("", pod.spec.nodeName ?? "") || isPodTerminal(pod)) return false;
-        const runtime = runtimeOf(pod);
-        return !runtime.terminated && (runtime.mounted || unmountableVolumesOf(pod).length === 0);
-      }),
+    users: (namespace, claim) => inspector.usersOf(namespace, claim),
   });
   const attachments = runAttachments(ctx, {
     client,
@@ -156,47 +214,46 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
   });
 
   return {
-    // A pending filesystem expansion must finish before any container starts.
-    areReady: (pod) =>
-      unmountableVolumesOf(pod).length === 0 &&
-      attachments.requestAttachments(pod).length === 0 &&
-      !claimsOf(pod).some((name) => expansion.startExpansionIfNeeded(pod, name)) &&
-      options.isPrepared(pod),
-    unprocessed: unmountableVolumesOf,
+    areReady(pod) {
+      if (inspector.unmountableVolumesOf(pod).length > 0) return false;
+      const unattached = attachments.requestAttachments(pod);
+      if (unattached.length > 0) return false;
+      // A pending filesystem expansion must finish before any container starts.
+      const isExpanding = claimsOf(pod).some((name) => expansion.startExpansionIfNeeded(pod, name));
+      return !isExpanding && options.isPrepared(pod);
+    },
+    unprocessed: (pod) => inspector.unmountableVolumesOf(pod),
     unattached(pod) {
       const names = attachments.requestAttachments(pod);
       if (names.length === 0) return [];
-      const boundVolume = (claim = ""): string =>
-        claims.get(pod.metadata.namespace ?? "", claim)?.spec?.volumeName ?? "";
-      return usedVolumes(pod).flatMap((volume) =>
-        names.includes(boundVolume(claimOf(pod, volume))) ? [volume.name] : [],
-      );
+      // Translate the names of the PersistentVolumes to the names that the volumes have in the pod.
+      return usedVolumes(pod)
+        .filter((volume) => names.includes(inspector.boundVolumeName(pod, claimOf(pod, volume))))
+        .map(({ name }) => name);
     },
     faults: (pod) => [
-      ...findConfigFailures(pod).map(({ volume, message }) => ({ volume, event: mountFailedEvent(volume, message) })),
-      ...setUpFailuresOf(pod),
+      ...inspector
+        .configFailuresOf(pod)
+        .map(({ volume, message }) => ({ volume, event: mountFailedEvent(volume, message) })),
+      ...inspector.setUpFailuresOf(pod),
     ],
-    setUp: (pod) => setUp(pod, storageOf(pod)),
-    blockersOf: (pod) => ({
-      unbound: claimsOf(pod).filter(
-        (name) => claims.get(pod.metadata.namespace ?? "", name)?.status?.phase !== "Bound",
-      ),
-      unattached: find(pod.metadata.uid ?? "")?.mounted ? [] : attachments.requestAttachments(pod),
-      faults: [
-        ...findConfigFailures(pod),
-        ...(find(pod.metadata.uid ?? "")?.mounted === false ? setUpFailuresOf(pod) : []).map(({ volume, event }) => ({
-          volume,
-          message: event.message,
-        })),
-      ],
-    }),
+    setUp: (pod) => setUp(pod, inspector.storageOf(pod)),
+    blockersOf(pod) {
+      const runtime = find(pod.metadata.uid ?? "");
+      const unbound = inspector.unboundClaimsOf(pod);
+      const unattached = runtime?.mounted ? [] : attachments.requestAttachments(pod);
+      const configFailures = inspector.configFailuresOf(pod);
+      const setUpFailures = runtime?.mounted === false ? inspector.setUpFailuresOf(pod) : [];
+      const faults = [
+        ...configFailures,
+        ...setUpFailures.map(({ volume, event }) => ({ volume, message: event.message })),
+      ];
+      return { unbound, unattached, faults };
+    },
     changed(pod) {
       attachments.changed(pod);
       // If only one pod may use a volume, another pod on the node may be waiting for this one to unmount it.
-      for (const name of claimsOf(pod)) {
-        const volume = volumes.get("", claims.get(pod.metadata.namespace ?? "", name)?.spec?.volumeName ?? "");
-        if (volume && isForOnePod(volume)) for (const other of neighboursOf(pod, name)) wake(keyOf(other));
-      }
+      for (const other of inspector.competitorsOf(pod)) wake(keyOf(other));
     },
     forgetNode: (name) => disks.forget(name),
     stop() {

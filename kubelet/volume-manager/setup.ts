@@ -90,27 +90,34 @@ function findFailedStep(
   volume: PersistentVolume,
   claim: string,
   context: SetUpContext,
-): readonly [step: string, error: string] | undefined {
+): { readonly step: string; readonly error: string } | undefined {
   const { nodeAffinity, volumeMode, csi } = volume.spec;
   const isBlock = volumeMode === "Block";
   if (
     nodeAffinity?.required &&
     !nodeSelectorMatches(nodeAffinity.required, { name: "", labels: withDriverZones(context.labels) })
   )
-    return [`${isBlock ? "MapVolume" : "MountVolume"}.NodeAffinity check`, "no matching NodeSelectorTerms"];
+    return {
+      step: `${isBlock ? "MapVolume" : "MountVolume"}.NodeAffinity check`,
+      error: "no matching NodeSelectorTerms",
+    };
+
   const folder = userFolderOf(volume);
   const pathError = folder && context.disk.checkLocal(folder);
-  if (pathError && !context.isProvisionedPath(volume)) return ["MountVolume.NewMounter initialization", pathError];
+  if (pathError && !context.isProvisionedPath(volume))
+    return { step: "MountVolume.NewMounter initialization", error: pathError };
+
   if (isForOnePod(volume) && context.isMountedElsewhere(claim))
-    return [
-      isBlock ? "MapVolume.SetUpDevice" : "MountVolume.SetUp",
-      "volume uses the ReadWriteOncePod access mode and is already in use by another pod",
-    ];
+    return {
+      step: isBlock ? "MapVolume.SetUpDevice" : "MountVolume.SetUp",
+      error: "volume uses the ReadWriteOncePod access mode and is already in use by another pod",
+    };
+
   if (isBlock) return undefined;
   const stageError = validateSecret("NodeStageSecretRef", csi?.nodeStageSecretRef, context);
-  if (stageError) return ["MountVolume.MountDevice", stageError];
+  if (stageError) return { step: "MountVolume.MountDevice", error: stageError };
   const publishError = validateSecret("NodePublishSecretRef", csi?.nodePublishSecretRef, context);
-  return publishError ? ["MountVolume.SetUp", publishError] : undefined;
+  return publishError ? { step: "MountVolume.SetUp", error: publishError } : undefined;
 }
 
 /** Finds the volumes that cannot be set up, in the order of the pod's spec. */
@@ -120,10 +127,11 @@ export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure
     const name = persistentVolume?.metadata.name ?? volume.name;
     const failedStep = persistentVolume && findFailedStep(persistentVolume, claimOf(pod, volume) ?? "", context);
     if (failedStep) {
-      const [step, error] = failedStep;
+      const { step, error } = failedStep;
       const message = `${step} failed for volume "${name}" : ${error}`;
       return [{ volume: volume.name, event: { type: "Warning", reason: "FailedMount", message } }];
     }
+
     const hostPath = hostPathOf(volume, persistentVolume);
     const setUpError = hostPath
       ? context.disk.setUp(hostPath)
@@ -134,6 +142,21 @@ export function findSetUpFailures(pod: Pod, context: SetUpContext): SetUpFailure
 
 const KUBELET_DIRECTORY = "/var/lib/kubelet";
 
+function createBlockVolumeEvents(pod: Pod, persistentVolume: PersistentVolume): PodEvent[] {
+  const name = persistentVolume.metadata.name;
+  const paths = [
+    `globalMapPath "${KUBELET_DIRECTORY}/plugins/kubernetes.io/csi/volumeDevices/${name}/dev"`,
+    `volumeMapPath "${KUBELET_DIRECTORY}/pods/${pod.metadata.uid}/volumeDevices/kubernetes.io~csi"`,
+  ];
+  return paths.map(
+    (location): PodEvent => ({
+      type: "Normal",
+      reason: "SuccessfulMountVolume",
+      message: `MapVolume.MapPodDevice succeeded for volume "${name}" ${location}`,
+    }),
+  );
+}
+
 /**
  * Creates the missing directories of the pod's hostPath and local volumes. Returns the SuccessfulMountVolume Events to
  * record for its block volumes. Source: operation_generator.go GenerateMapVolumeFunc.
@@ -143,22 +166,13 @@ export function setUp(pod: Pod, context: VolumeLookup & Pick<SetUpContext, "disk
     const persistentVolume = findPersistentVolume(pod, volume, context);
     const hostPath = hostPathOf(volume, persistentVolume);
     if (hostPath) context.disk.ensureExists(hostPath);
-    // Earlier releases mounted a local volume even if its directory did not exist. Create the directory, so that
-    // replacement pods can mount the volume too.
+
+    // Earlier mockube releases mounted a local volume even if its directory did not exist. Create the directory, so
+    // that replacement pods can mount the volume too.
     const folder = persistentVolume && userFolderOf(persistentVolume);
     if (folder) context.disk.ensureExists({ path: folder });
+
     if (persistentVolume?.spec.volumeMode !== "Block" || !translateToCsi(persistentVolume)) return [];
-    const name = persistentVolume.metadata.name;
-    const paths = [
-      `globalMapPath "${KUBELET_DIRECTORY}/plugins/kubernetes.io/csi/volumeDevices/${name}/dev"`,
-      `volumeMapPath "${KUBELET_DIRECTORY}/pods/${pod.metadata.uid}/volumeDevices/kubernetes.io~csi"`,
-    ];
-    return paths.map(
-      (location): PodEvent => ({
-        type: "Normal",
-        reason: "SuccessfulMountVolume",
-        message: `MapVolume.MapPodDevice succeeded for volume "${name}" ${location}`,
-      }),
-    );
+    return createBlockVolumeEvents(pod, persistentVolume);
   });
 }

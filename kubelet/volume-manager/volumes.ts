@@ -1,6 +1,6 @@
 /**
- * Finds the volumes that a pod needs, and those that its node cannot begin to mount. Pure. Source:
- * pkg/kubelet/volumemanager/populator desired_state_of_world_populator.go.
+ * Finds the volumes that a pod needs, and those that its node cannot begin to mount. These functions have no side
+ * effects. Source: pkg/kubelet/volumemanager/populator desired_state_of_world_populator.go.
  */
 
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
@@ -16,11 +16,12 @@ interface VolumeUses {
 function collectVolumeUses({ spec }: Pod): VolumeUses {
   const mounts = new Set<string>();
   const devices = new Set<string>();
-  for (const list of [spec?.initContainers, spec?.containers, spec?.ephemeralContainers])
+  for (const list of [spec?.initContainers, spec?.containers, spec?.ephemeralContainers]) {
     for (const container of list ?? []) {
       for (const { name } of container.volumeMounts ?? []) mounts.add(name);
       for (const { name } of container.volumeDevices ?? []) devices.add(name);
     }
+  }
   return { mounts, devices };
 }
 
@@ -38,13 +39,14 @@ const hasReferences = ({ configMap, secret, downwardAPI }: core.VolumeProjection
   secret !== undefined ||
   !!downwardAPI?.items?.some((file) => file.resourceFieldRef);
 
+const isFallibleProjection = (source: core.VolumeProjection): boolean =>
+  hasReferences(source) || Boolean(source.clusterTrustBundle || source.podCertificate);
+
 /** Whether mounting the volume can fail, because it depends on another object, a host path or a driver. */
-const isFallible = (volume: core.Volume): boolean =>
-  hasReferences(volume) ||
-  !!volume.projected?.sources?.some(
-    (source) => hasReferences(source) || source.clusterTrustBundle || source.podCertificate,
-  ) ||
-  !!(volume.persistentVolumeClaim ?? volume.ephemeral ?? volume.hostPath ?? volume.csi);
+function isFallible(volume: core.Volume): boolean {
+  if (hasReferences(volume) || volume.projected?.sources?.some(isFallibleProjection)) return true;
+  return Boolean(volume.persistentVolumeClaim ?? volume.ephemeral ?? volume.hostPath ?? volume.csi);
+}
 
 /**
  * Returns the volumes that at least one container uses. The kubelet ignores unused volumes, even if they are invalid.
@@ -125,16 +127,19 @@ function validateVolume(
 ): string | undefined {
   const name = claimOf(pod, podVolume);
   if (name === undefined) return undefined;
+
   const { namespace, name: podName, uid } = pod.metadata;
   const claim = lookup.claim(name);
   const claimError = validateClaim(name, claim);
   if (!claim || claimError !== undefined) return `error processing PVC ${namespace}/${name}: ${claimError}`;
   if (podVolume.ephemeral && !claim.metadata.ownerReferences?.some((ref) => ref.controller && ref.uid === uid))
     return `PVC ${namespace}/${name} was not created for pod ${namespace}/${podName} (pod is not owner)`;
+
   const volumeName = claim.spec?.volumeName ?? "";
   const volume = lookup.volume(volumeName);
   const bindingError = validateBinding(volumeName, volume, claim.metadata.uid);
   if (bindingError !== undefined) return `error processing PVC ${namespace}/${name}: ${bindingError}`;
+
   const mode = volume?.spec.volumeMode ?? "Filesystem";
   if (mounts.has(podVolume.name) && mode !== "Filesystem")
     return `volume ${podVolume.name} has volumeMode ${mode}, but is specified in volumeMounts`;

@@ -25,6 +25,7 @@ export interface LabOptions {
   readonly isLanguageChosen?: boolean;
   /** Discards earlier progress. */
   readonly again?: boolean;
+  /** The state folder, if not the lab's default one. */
   readonly state?: string;
   readonly pagePort?: number;
   /** The path of the script that is run when the learner types `mockube` in the lab's shell. */
@@ -35,6 +36,7 @@ export interface LabOptions {
 export interface RunningLab {
   readonly lab: Lab;
   readonly progress: Progress;
+  /** False if the learner is resuming the lab. */
   readonly isNew: boolean;
   /** The environment for commands that use the lab's cluster. */
   readonly env: NodeJS.ProcessEnv;
@@ -67,6 +69,17 @@ async function discardProgress(folder: string): Promise<void> {
   });
 }
 
+/** Updates saved progress for this run's lab and working folder, and for the language if the user chose one. */
+async function resumeProgress(
+  { api, desk, progress: initial }: LabSession,
+  saved: Progress,
+  chosenLanguage: string | undefined,
+): Promise<Progress> {
+  const progress = { ...saved, lab: initial.lab, desk: desk.folder, language: chosenLanguage ?? saved.language };
+  if (!isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
+  return progress;
+}
+
 /** Starts the lab's cluster and page. A returning learner resumes at the same step. */
 export async function openLab(
   name: string,
@@ -81,6 +94,7 @@ export async function openLab(
   // The learner's working folder. It is stored as `desk` in the session and in the saved progress.
   const workDir = path.join(folder, "files");
   const isNew = !existsSync(workDir);
+
   const { startCluster } = await import("../../cluster/index.js");
   const kubeconfig = path.join(folder, "kubeconfig");
   let page: ClusterPage | undefined;
@@ -97,11 +111,13 @@ export async function openLab(
     page?.close();
     await cluster.stop();
   };
+
   try {
     if (isNew) await copyLabFiles(lab, workDir);
     const bin = await createBin(folder, executable);
     const PATH = [bin, process.env.PATH].join(path.delimiter);
     const env = { ...environmentFor(cluster, kubeconfig), PATH };
+
     const api = await connect(kubeconfig, true);
     const initialSession: LabSession = {
       api,
@@ -111,19 +127,12 @@ export async function openLab(
     };
     // Progress may be missing if the first start was interrupted.
     const saved = isNew ? undefined : await loadProgress(api).catch(() => undefined);
-    let progress: Progress;
-    if (saved) {
-      progress = {
-        ...saved,
-        lab: initialSession.progress.lab,
-        desk: workDir,
-        language: isLanguageChosen ? language : saved.language,
-      };
-      if (!isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
-    } else {
-      progress = (await beginStep(initialSession, 0)).progress;
-    }
+    const chosenLanguage = isLanguageChosen ? language : undefined;
+    const progress = saved
+      ? await resumeProgress(initialSession, saved, chosenLanguage)
+      : (await beginStep(initialSession, 0)).progress;
     const waitUntilProgressSaved = keepProgress(cluster, api);
+
     const shellEnv = { ...env, MOCKUBE_LANGUAGE: progress.language };
     const shell = await shellFor(process.env.SHELL || "sh", shellEnv, bin, path.join(folder, "shell"));
     const terminals = await terminalsFor(shell, workDir);

@@ -31,16 +31,21 @@ const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...ses
  */
 export async function prepareStep(session: LabSession, step: number): Promise<void> {
   const { desk, home, lab } = session;
-  const { before = "", namespace } = lab.steps[step] ?? {};
+  const definition: StepDefinition | undefined = lab.steps[step];
+  if (!definition) return;
+
+  const { before: setupCommands = "", namespace } = definition;
   const recreateCommands = namespace
     ? `kubectl delete namespace ${namespace} --ignore-not-found\nkubectl create namespace ${namespace}\n`
     : "";
-  if (recreateCommands || before) {
-    const setUp = () => run(recreateCommands + before, desk);
+  const script = recreateCommands + setupCommands;
+  if (script !== "") {
+    const setUp = () => run(script, desk);
     const { code, stderr } = await withLimit(desk, () => (home ? shareSetupFiles(desk.folder, home, setUp) : setUp()));
     if (code !== 0) throw new UserError(`step ${step + 1} could not be prepared: ${stderr.trim()}`);
   }
-  if (lab.steps[step]) await recordStart(lab.steps[step], atStep(session, step));
+
+  await recordStart(definition, atStep(session, step));
 }
 
 /** Starts a step, and takes the snapshot that `reset` restores. An exam task is prepared only on the first visit. */
@@ -49,6 +54,7 @@ export async function beginStep(session: LabSession, step: number): Promise<LabS
   const { prepared } = session.progress;
   const isPrepared = lab.exam !== undefined && prepared.includes(step);
   if (!isPrepared) await prepareStep(session, step);
+
   const progress = {
     ...session.progress,
     step,
@@ -82,11 +88,15 @@ async function scoreTask(step: StepDefinition, context: LabCheckContext): Promis
   // If the record of the task's initial objects is missing, record the current objects instead, so that they count as
   // unchanged. The check is not failed for this, because the learner cannot redo a task after the exam.
   await replaceMissingRecord(step, context);
-  const failures = await pollChecks(step, context, 0);
+  const timeoutMs = 0;
+  const failures = await pollChecks(step, context, timeoutMs);
   return failures.map(({ check }) => step.checks.indexOf(check));
 }
 
-/** Scores an exam against the cluster's current state. */
+/**
+ * Scores an exam against the cluster's current state. Each task gets the indexes of its failed checks, or undefined if
+ * the learner never opened it.
+ */
 export async function scoreNow(session: LabSession): Promise<ExamScore> {
   const { lab, progress } = session;
   const score: (readonly number[] | undefined)[] = [];

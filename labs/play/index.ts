@@ -1,6 +1,5 @@
 /**
- * Tests labs by running their solutions and checks, both for a single learner ("alone") and under the restrictions of a
- * class.
+ * Tests labs by running their solutions and checks, both for a single learner and under the restrictions of a class.
  */
 import { createLimiter } from "../../client/limiter.js";
 import { isDone } from "../engine/check.js";
@@ -15,6 +14,7 @@ const CHECK_TIMEOUT_MS = 10_000;
 const CONCURRENT_LABS = 2;
 
 interface PlayOptions {
+  /** How long a step's checks may take to pass. */
   readonly timeoutMs?: number;
   /** Whether to test only each step's main solution, and skip wrong, alternative and partial answers. */
   readonly isQuick?: boolean;
@@ -41,12 +41,14 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
   const problems: string[] = [];
   const warnings: string[] = [];
   const conditions = describeConditions(inClass);
+
   async function playSteps(stage: LabStage): Promise<void> {
     let { session } = stage;
     for (const [i, step] of lab.steps.entries()) {
       session = await beginStep(session, i);
       const trial = { ...stage, session, step, timeoutMs };
       const withLocation = (finding: string): string => `${lab.name}, step ${i + 1}${conditions}: ${finding}`;
+
       if (await isDone(step, session)) problems.push(withLocation("its checks pass before anything is done"));
       if (!isQuick) problems.push(...(await testOtherAnswers(trial)).map(withLocation));
       const halfFinishedProblems = isQuick ? [] : await testHalfFinished(trial);
@@ -57,6 +59,7 @@ async function playOnce(lab: Lab, { timeoutMs = CHECK_TIMEOUT_MS, isQuick, inCla
       if (solutionProblems.length === 0) warnings.push(...halfFinishedProblems.map(withLocation));
     }
   }
+
   await withStage(lab, inClass, playSteps).catch(({ message }: Error) => {
     problems.push(`${lab.name}${conditions}: ${message}`);
   });
@@ -70,6 +73,7 @@ export async function playLab(lab: Lab, options: PlayOptions = {}): Promise<LabR
   const classReport = await playOnce(lab, { ...options, isQuick: true });
   // A class is stricter than a single learner's setup, so a quick test can stop once the lab passes in a class.
   if (isQuick && classReport.problems.length === 0) return classReport;
+
   const { problems, warnings } = await playOnce(lab, { ...options, inClass: undefined });
   if (problems.length > 0) return { problems, warnings };
   if (inClass.sandbox) return { problems: classReport.problems, warnings };

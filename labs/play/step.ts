@@ -12,6 +12,7 @@ import type { LabStage } from "./stage.js";
  * might be wrongly accepted only once its pods have started. Polling ends early if the cluster settles.
  */
 const WRONG_ANSWER_TIMEOUT_MS = 2000;
+/** The cluster counts as settled after this time without changes. */
 const QUIET_MS = 300;
 
 /** A test environment whose session is at the start of `step`. */
@@ -30,21 +31,23 @@ export async function testOtherAnswers({
   tryAndUndo,
 }: StepTrial): Promise<string[]> {
   const problems: string[] = [];
-  for (const commands of step.wrong ?? [])
+  for (const commands of step.wrong ?? []) {
     await tryAndUndo(async () => {
       await runAsLearner(commands);
       const failures = await waitForStep(session, WRONG_ANSWER_TIMEOUT_MS, QUIET_MS);
       if (failures.length === 0) problems.push(`its checks accept a wrong answer: ${commands.trim()}`);
     });
-  for (const commands of step.also ?? [])
+  }
+
+  for (const commands of step.also ?? []) {
     await tryAndUndo(async () => {
       const { code, stderr } = await runAsLearner(commands);
       const [failure] = await waitForStep(session, timeoutMs);
-      if (code !== 0 || failure)
-        problems.push(
-          `its checks reject a correct answer (${failure?.check.name ?? stderr.trim()}): ${commands.trim()}`,
-        );
+      if (code === 0 && !failure) return;
+      const cause = failure?.check.name ?? stderr.trim();
+      problems.push(`its checks reject a correct answer (${cause}): ${commands.trim()}`);
     });
+  }
   return problems;
 }
 
@@ -69,7 +72,7 @@ export async function testHalfFinished({
   tryAndUndo,
 }: StepTrial): Promise<string[]> {
   const problems: string[] = [];
-  for (const commands of [...prefixesOf(step.solution), ...(step.partial ?? [])])
+  for (const commands of [...prefixesOf(step.solution), ...(step.partial ?? [])]) {
     await tryAndUndo(async () => {
       await runAsLearner(commands);
       // Use `set +e` to continue after errors such as "already exists", as an interactive terminal does.
@@ -80,6 +83,7 @@ export async function testHalfFinished({
           `the solution fails the check "${failure.check.name}" if the learner has already run: ${commands.trim()}`,
         );
     });
+  }
   return problems;
 }
 

@@ -34,9 +34,11 @@ export async function runApiServer(args: readonly string[], { print, printError 
     if (!(error instanceof ArgumentError)) throw error;
     return fail(`Error: ${error.message}`);
   }
+
   if (flags.has("version")) return void print(`Kubernetes ${getRelease(kubernetesVersion()).gitVersion}`);
   const etcdUrl = getFlagList(flags, "etcd-servers")?.[0];
   if (!etcdUrl) return fail(klogError("--etcd-servers must be specified"));
+
   const certDir = getFlagValue(flags, "cert-dir");
   const folders = certDir ? [path.resolve(certDir)] : [];
   try {
@@ -63,7 +65,7 @@ function connect(etcdUrl: string): Promise<Socket> {
 
 /**
  * Asks the etcd stand-in to start the API server, and relays the server's log output and exit code. Stops the server on
- * a signal, or when the parent process dies.
+ * a signal, or when the parent process dies. In the latter case, it also removes envtest's temporary `folders`.
  */
 function supervise(
   connection: Socket,
@@ -71,21 +73,31 @@ function supervise(
   folders: string[],
   printError: Output["printError"],
 ): void {
+  // When envtest read the `default` namespace, or infinity if it has not yet. serving-certs.ts uses this time to
+  // identify envtest's folder of webhook certificates.
   let namespaceReadAt = Number.POSITIVE_INFINITY;
   let isReady = false;
   let exitCode: number | undefined;
   let isStopping = false;
+
   const stop = (): void => {
     if (connection.destroyed) process.exit(1);
     isStopping = true;
     connection.end();
   };
   process.on("SIGTERM", stop).on("SIGINT", stop);
+
   const cleanUpAndExit = async (): Promise<never> => {
-    await removeLeftovers([...folders, ...(await findServingCertFolders(namespaceReadAt, Date.now(), folders))]);
+    const certFolders = await findServingCertFolders(namespaceReadAt, Date.now(), folders);
+    await removeLeftovers([...folders, ...certFolders]);
     process.exit(exitCode);
   };
-  whenOrphaned(() => (connection.destroyed ? void cleanUpAndExit() : stop()));
+  whenOrphaned(() => {
+    // Stopping closes the connection, and the "close" handler then cleans up.
+    if (connection.destroyed) void cleanUpAndExit();
+    else stop();
+  });
+
   readMessages(connection, (line) => {
     const message = line as EnvtestMessage;
     if ("folders" in message) folders.push(...message.folders);
@@ -97,11 +109,13 @@ function supervise(
   connection.on("error", () => {});
   connection.on("close", () => {
     if (isOrphan()) return void cleanUpAndExit();
-    // The etcd stand-in has gone away unexpectedly. A real API server would keep running, so this process does too. It
-    // can then still remove the temporary folders if envtest is killed later.
-    if (isReady && !isStopping && exitCode === undefined) setInterval(() => {}, 60_000);
-    else process.exit(exitCode ?? 1);
+    const isUnexpected = isReady && !isStopping && exitCode === undefined;
+    if (!isUnexpected) process.exit(exitCode ?? 1);
+    // The etcd stand-in has gone away. A real API server would keep running, so an idle timer keeps this process alive.
+    // It can then still remove the temporary folders if envtest is killed later.
+    setInterval(() => {}, 60_000);
   });
+
   sendMessage(connection, {
     words: args,
     cwd: process.cwd(),

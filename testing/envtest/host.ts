@@ -31,6 +31,7 @@ export function hostApiServers(etcd: Etcd, warn: (message: string) => void): voi
   const folders = new Set([etcd.dataDir]);
   const connections = new Set<Socket>();
   let previousRun: Promise<void> = Promise.resolve();
+
   // When envtest read the `default` namespace, or infinity if it has not yet. serving-certs.ts uses this time to
   // identify envtest's folder of webhook certificates.
   let namespaceReadAt = Number.POSITIVE_INFINITY;
@@ -38,25 +39,29 @@ export function hostApiServers(etcd: Etcd, warn: (message: string) => void): voi
     namespaceReadAt = Date.now();
     for (const connection of connections) sendMessage(connection, { seen: namespaceReadAt });
   });
+
   etcd.onApiServer((connection) => {
     connections.add(connection);
     connection.on("error", () => {}).on("end", () => connections.delete(connection));
     readMessages(connection, (message) => {
       if (connections.size > 1)
         return refuse(connection, "mockube supports one API server per etcd, and this etcd already has one");
-      // the previous API server may still be stopping
+      // Wait for the previous API server, which may still be stopping.
       previousRun = previousRun.then(() =>
         runApiServer(connection, message as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }),
       );
     });
   });
+
   const shutDown = async (): Promise<void> => {
     etcd.close();
+    // Each API server stops when its connection ends.
     for (const connection of connections) connection.emit("end");
     await previousRun;
   };
   const shutDownAndExit = (): void => void shutDown().then(() => process.exit(0));
   process.on("SIGTERM", shutDownAndExit).on("SIGINT", shutDownAndExit);
+
   // Runs if envtest was killed, and so could not remove its own temporary folders.
   const cleanUp = async (): Promise<void> => {
     const certFolders = await findServingCertFolders(namespaceReadAt, Date.now(), folders);
@@ -80,52 +85,63 @@ interface HostContext {
   readonly warn: (message: string) => void;
 }
 
-/** Runs one API server until the connection ends. */
-async function runApiServer(
+/** Starts a cluster with the arguments that the `kube-apiserver` stand-in has sent. Throws if they are invalid. */
+async function startApiServer(
   connection: Socket,
-  { words, cwd, controllers, kubernetesVersion, latencyMs }: EnvtestStart,
+  { words, cwd, controllers, kubernetesVersion }: EnvtestStart,
   { dataDir, folders, warn }: HostContext,
-): Promise<void> {
+): Promise<{ readonly cluster: Cluster; readonly audit: AuditLog | undefined }> {
+  const flags = readArguments(words);
+  const certDir = getFlagValue(flags, "cert-dir");
+  if (certDir) folders.add(path.resolve(cwd, certDir));
+  sendMessage(connection, { folders: [...folders] });
+
+  const verbosity = Number(getFlagValue(flags, "v") ?? 0);
+  const auditFlags = toAuditFlags(flags, cwd);
+  const log = createKlogLogger(verbosity, (stderr) => sendMessage(connection, { stderr }));
+  const audit = auditFlags && (await openAuditLog(auditFlags, (message) => log.warn({}, message)));
+
+  const { version } = getRelease(kubernetesVersion);
+  const warnings = describeIgnoredSettings(flags, version);
+  for (const warning of warnings) log.warn({}, warning);
+
+  // By default no controller runs, as in the real envtest.
+  const enabledControllers = controllers ? controllers.split(",").flatMap((name) => name.trim() || []) : false;
+  const nodePorts = parsePortRange(getFlagValue(flags, "service-node-port-range") ?? "");
+  const options: LauncherOptions = {
+    // Pass the warnings to the server too. envtest hides our output, but its clients log Warning headers.
+    [LAUNCHER_SETTINGS]: { nodePorts, warnings },
+    state: path.join(dataDir, STATE_FOLDER),
+    environment: "none",
+    nodes: createControllerFilter(enabledControllers)("kubelet") ? 1 : 0,
+    dnsPort: false,
+    webhooks: "strict",
+    controllers: enabledControllers,
+    kubernetesVersion,
+    featureGates: selectFeatureGates(flags, version),
+    log,
+    audit: audit?.settings,
+    ...(await toClusterOptions(flags, cwd, warn, getRelease(version))),
+  };
+  return { cluster: await startCluster(options), audit };
+}
+
+/** Runs one API server until the connection ends. */
+async function runApiServer(connection: Socket, start: EnvtestStart, context: HostContext): Promise<void> {
   const disconnected = once(connection, "end");
   let cluster: Cluster;
   let audit: AuditLog | undefined;
   try {
-    const flags = readArguments(words);
-    const certDir = getFlagValue(flags, "cert-dir");
-    if (certDir) folders.add(path.resolve(cwd, certDir));
-    sendMessage(connection, { folders: [...folders] });
-    const enabledControllers = controllers ? controllers.split(",").flatMap((name) => name.trim() || []) : false;
-    const verbosity = Number(getFlagValue(flags, "v") ?? 0);
-    const auditFlags = toAuditFlags(flags, cwd);
-    const log = createKlogLogger(verbosity, (stderr) => sendMessage(connection, { stderr }));
-    audit = auditFlags && (await openAuditLog(auditFlags, (message) => log.warn({}, message)));
-    const { version } = getRelease(kubernetesVersion);
-    const warnings = describeIgnoredSettings(flags, version);
-    for (const warning of warnings) log.warn({}, warning);
-    const nodePorts = parsePortRange(getFlagValue(flags, "service-node-port-range") ?? "");
-    const options: LauncherOptions = {
-      // Pass the warnings to the server too. envtest hides our output, but its clients log Warning headers.
-      [LAUNCHER_SETTINGS]: { nodePorts, warnings },
-      state: path.join(dataDir, STATE_FOLDER),
-      environment: "none",
-      nodes: createControllerFilter(enabledControllers)("kubelet") ? 1 : 0,
-      dnsPort: false,
-      webhooks: "strict",
-      controllers: enabledControllers,
-      kubernetesVersion,
-      featureGates: selectFeatureGates(flags, version),
-      log,
-      audit: audit?.settings,
-      ...(await toClusterOptions(flags, cwd, warn, getRelease(version))),
-    };
-    cluster = await startCluster(options);
+    ({ cluster, audit } = await startApiServer(connection, start, context));
   } catch (error) {
     return refuse(connection, (error as Error).message);
   }
-  // Delay only gets and lists. An operator reads from its cache, so this does not slow it down, whereas delayed writes
-  // would.
-  if (latencyMs) cluster.fault({ verb: ["get", "list"], delayMs: latencyMs });
+
+  // Delay only gets and lists. Delayed writes would slow an operator down, but delayed reads do not, because it reads
+  // from its cache.
+  if (start.latencyMs) cluster.fault({ verb: ["get", "list"], delayMs: start.latencyMs });
   sendMessage(connection, { ready: true });
+
   await disconnected;
   await cluster.stop();
   await audit?.close();

@@ -33,14 +33,11 @@ export async function toClusterOptions(
   const port = Number(getFlagValue(flags, "secure-port") ?? FLAGS["secure-port"]);
   const modes = getFlagList(flags, "authorization-mode") ?? ["AlwaysAllow"];
   throwAggregate([
-    ...(port >= 1 && port <= 65535
-      ? []
-      : [`--secure-port ${port} must be between 1 and 65535, inclusive. It cannot be turned off with 0`]),
-    ...modes
-      .filter((mode) => !MODES.includes(mode))
-      .map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`),
+    ...validatePort(port),
+    ...validateAuthorizationModes(modes),
     ...validatePluginFlags(admission, release),
   ]);
+
   return {
     host: getFlagValue(flags, "bind-address") ?? "127.0.0.1",
     port,
@@ -57,14 +54,15 @@ export async function toClusterOptions(
     serviceAccountSigningKeyFile: pathFlag("service-account-signing-key-file"),
     serviceAccountJwksUri: getFlagValue(flags, "service-account-jwks-uri") || undefined,
     apiAudiences: getFlagList(flags, "api-audiences"),
-    flags: Object.fromEntries(
-      [...flags].map(([name, values]) => [
-        name,
-        // A default in brackets marks a list flag. For other flags, the last value wins.
-        FLAGS[name].startsWith("[") ? `[${values.join(",")}]` : (values.at(-1) ?? ""),
-      ]),
-    ),
+    flags: Object.fromEntries([...flags].map(([name, values]) => [name, formatFlagValue(name, values)])),
   };
+}
+
+/** Formats a flag that may have been repeated. A list flag keeps all its values. For other flags, the last one wins. */
+function formatFlagValue(name: string, values: readonly string[]): string {
+  const defaultValue = FLAGS[name];
+  const isListFlag = defaultValue.startsWith("[");
+  return isListFlag ? `[${values.join(",")}]` : (values.at(-1) ?? "");
 }
 
 /** Extracts the audit log flags. As in kube-apiserver, there is no audit log without a policy. */
@@ -89,7 +87,18 @@ function throwAggregate(errors: readonly string[]): void {
   if (errors.length > 0) throw new Error(errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`);
 }
 
+function validatePort(port: number): string[] {
+  if (port >= 1 && port <= 65535) return [];
+  return [`--secure-port ${port} must be between 1 and 65535, inclusive. It cannot be turned off with 0`];
+}
+
+/** All of kube-apiserver's authorization modes, including those that mockube does not support. */
 const MODES = ["AlwaysAllow", "AlwaysDeny", "ABAC", "Webhook", "RBAC", "Node"];
+
+const validateAuthorizationModes = (modes: readonly string[]): string[] =>
+  modes
+    .filter((mode) => !MODES.includes(mode))
+    .map((mode) => `authorization-mode ${JSON.stringify(mode)} is not a valid mode`);
 
 /**
  * Reduces a list of authorization modes to one. AlwaysAllow overrides the others, because any mode can allow a request.

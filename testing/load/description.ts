@@ -46,9 +46,16 @@ export async function readDescription(file: string): Promise<LoadDescription> {
   try {
     return await parseLoadDescription(value, origin);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== undefined) throw error;
+    const isSystemError = (error as NodeJS.ErrnoException).code !== undefined;
+    if (isSystemError) throw error;
     throw prefixError(file, error as Error);
   }
+}
+
+/** Turns a file name such as `My_Test` into a load's name such as `my-test`. */
+function toLoadName(fileName: string): string {
+  const dashed = fileName.toLowerCase().replace(/[^a-z0-9]+/g, "-");
+  return dashed.replace(/^-|-$/g, "") || "load";
 }
 
 /**
@@ -69,13 +76,7 @@ export async function parseLoadDescription(
     "stages",
     "objects",
   ]);
-  const name =
-    spec.name ??
-    (origin.name
-      .toLowerCase()
-      .replace(/[^a-z0-9]+/g, "-")
-      .replace(/^-|-$/g, "") ||
-      "load");
+  const name = spec.name ?? toLoadName(origin.name);
   if (typeof name !== "string" || !/^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
     throw new Error("name: must be at most 50 lowercase letters, digits and dashes");
   const objects = requireList(spec.objects, "objects");
@@ -93,22 +94,20 @@ export async function parseLoadDescription(
   };
 }
 
+function parseStage(stage: unknown, fieldPath: string): LoadRamp {
+  const { duration, target } = requireObject(stage, fieldPath, ["duration", "target"]);
+  const seconds = typeof duration === "string" ? parseDuration(duration) / 1000 : Number.NaN;
+  if (!(seconds > 0)) throw new Error(`${fieldPath}.duration: must be a duration such as 30s or 5m`);
+  return { seconds, target: requireInteger(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
+}
+
 function parseRate({ rate, burst, stages }: LoadFields): LoadRate {
-  const ramps = requireList(stages ?? [], "stages").map((stage, i): LoadRamp => {
-    const fieldPath = `stages[${i}]`;
-    const { duration, target } = requireObject(stage, fieldPath, ["duration", "target"]);
-    const seconds = typeof duration === "string" ? parseDuration(duration) / 1000 : Number.NaN;
-    if (!(seconds > 0)) throw new Error(`${fieldPath}.duration: must be a duration such as 30s or 5m`);
-    return { seconds, target: requireInteger(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
-  });
+  const ramps = requireList(stages ?? [], "stages").map((stage, i) => parseStage(stage, `stages[${i}]`));
   // As in k6, ramps start at a rate of 0 by default.
   const initialRate = rate ?? (ramps.length > 0 ? 0 : 10);
-  if (
-    typeof initialRate !== "number" ||
-    !(initialRate >= 0 && initialRate <= MAX_COUNT) ||
-    (initialRate === 0 && ramps.length === 0)
-  )
-    throw new Error("rate: must be a number of requests per second");
+  const isInRange = typeof initialRate === "number" && initialRate >= 0 && initialRate <= MAX_COUNT;
+  const staysAtZero = initialRate === 0 && ramps.length === 0;
+  if (!isInRange || staysAtZero) throw new Error("rate: must be a number of requests per second");
   return { rate: initialRate, burst: requireInteger(burst ?? 1, "burst", [1, MAX_COUNT]), stages: ramps };
 }
 
@@ -125,12 +124,16 @@ async function parseObjects(
   const { apiVersion, kind } = template;
   if (typeof apiVersion !== "string" || typeof kind !== "string")
     throw new Error(`${fieldPath}.template: needs an apiVersion and a kind`);
+
   const rawMetadata = requireObject(template.metadata ?? {}, `${fieldPath}.template.metadata`);
   // Only a template that was exported from a cluster has a UID. Strip the server-set fields from such a template.
   const { metadata: portableMetadata, ...fields } =
     rawMetadata.uid === undefined ? { ...template, metadata: rawMetadata } : withoutServerFields(template as ApiObject);
   const { namespace: _, ownerReferences: __, ...metadata } = portableMetadata as LoadFields;
+  // Each generated object needs a name of its own, so the name must contain `{{index}}`.
   const baseName = String(metadata.name ?? kind.toLowerCase());
+  const nameTemplate = /\{\{\s*index\s*\}\}/.test(baseName) ? baseName : `${baseName}-{{index}}`;
+
   const deleteShare = parsePercentage(spec.delete, `${fieldPath}.delete`);
   if (deleteShare > 1) throw new Error(`${fieldPath}.delete: an object can be deleted only once: use 100% or less`);
   const labels = {
@@ -144,17 +147,7 @@ async function parseObjects(
     scale: parsePercentage(spec.scale, `${fieldPath}.scale`),
     update: parsePercentage(spec.update, `${fieldPath}.update`),
     delete: deleteShare,
-    template: compile(
-      {
-        ...fields,
-        metadata: {
-          ...metadata,
-          name: /\{\{\s*index\s*\}\}/.test(baseName) ? baseName : `${baseName}-{{index}}`,
-          labels,
-        },
-      },
-      fieldPath,
-    ),
+    template: compile({ ...fields, metadata: { ...metadata, name: nameTemplate, labels } }, fieldPath),
     patch: compile(
       spec.patch ?? { metadata: { annotations: { "mockube.dev/load-update": "update {{1..999999}}" } } },
       `${fieldPath}.patch`,
@@ -164,7 +157,8 @@ async function parseObjects(
 
 /** Strips server-set fields, so that the output of `kubectl get -o yaml` works as a template. */
 function withoutServerFields(template: ApiObject): ApiObject {
-  const object = toPortable(template, () => false);
+  const uidExists = (): boolean => false;
+  const object = toPortable(template, uidExists);
   // Drop node ports, because each generated Service needs different ones.
   if (object.apiVersion === "v1" && isKind(object, "Service"))
     for (const port of object.spec.ports ?? []) delete port.nodePort;
@@ -203,7 +197,7 @@ function requireInteger(value: unknown, fieldPath: string, [min, max]: readonly 
 /** Converts a percentage such as `30%` to a fraction such as 0.3. */
 function parsePercentage(value: unknown, fieldPath: string): number {
   if (value === undefined) return 0;
-  const [, percent] = (typeof value === "string" && /^(\d{1,5}(?:\.\d+)?)%$/.exec(value)) || [];
+  const percent = typeof value === "string" ? /^(\d{1,5}(?:\.\d+)?)%$/.exec(value)?.[1] : undefined;
   if (percent === undefined) throw new Error(`${fieldPath}: must be a percentage of the objects, such as 30%`);
   return Number(percent) / 100;
 }

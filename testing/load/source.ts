@@ -30,37 +30,49 @@ export interface LoadTarget {
   readonly signal: AbortSignal;
 }
 
-/**
- * Returns the source for a load description, after creating its namespaces. With `--clean`, first deletes the objects
- * of an earlier run.
- */
-export async function describedSource(
-  description: LoadDescription,
-  { api, isCleaned, signal }: LoadTarget,
-): Promise<LoadSource> {
-  const { name, objects } = description;
-  const resources = await resolveResources(description, api);
-  const owned = (): Promise<OwnedObject[]> => listOwnedObjects(api, name, [...new Set(resources.values())]);
-  const leftovers = await owned();
-  if (leftovers.length > 0 && !isCleaned)
-    throw new UserError(
-      `an earlier run of ${name} left ${leftovers[0].path.split("/").slice(-2).join("/")} behind: --clean deletes such objects before and after this run`,
-    );
-  await removeOwned(api, leftovers, signal);
-  const needsNamespaces = objects.some((entry) => resources.get(entry)?.namespaced);
-  const namespaces = Array.from({ length: needsNamespaces ? description.namespaces : 0 }, (_, i) => `${name}-${i + 1}`);
+/** Creates the namespaces of the load `name`. If one already exists, removes those created so far and throws. */
+async function createLoadNamespaces(
+  name: string,
+  namespaces: readonly string[],
+  { api, signal }: LoadTarget,
+): Promise<void> {
   const createdNamespaces: OwnedObject[] = [];
   for (const namespace of namespaces) {
     if (signal.aborted) break;
     const ownedNamespace = await createNamespace(api, namespace, name);
-    if (ownedNamespace) createdNamespaces.push(ownedNamespace);
-    else {
+    if (!ownedNamespace) {
       await removeOwned(api, createdNamespaces, signal);
       throw new UserError(
         `namespace ${namespace} exists and was not created by mockube load: give the description another name, as in \`name: ${name}-load\``,
       );
     }
+    createdNamespaces.push(ownedNamespace);
   }
+}
+
+/**
+ * Returns the source for a load description, after creating its namespaces. With `--clean`, first deletes the objects
+ * of an earlier run.
+ */
+export async function describedSource(description: LoadDescription, target: LoadTarget): Promise<LoadSource> {
+  const { api, isCleaned, signal } = target;
+  const { name, objects } = description;
+  const resources = await resolveResources(description, api);
+  const owned = (): Promise<OwnedObject[]> => listOwnedObjects(api, name, [...new Set(resources.values())]);
+
+  const leftovers = await owned();
+  if (leftovers.length > 0 && !isCleaned) {
+    const resourceAndName = leftovers[0].path.split("/").slice(-2).join("/");
+    throw new UserError(
+      `an earlier run of ${name} left ${resourceAndName} behind: --clean deletes such objects before and after this run`,
+    );
+  }
+  await removeOwned(api, leftovers, signal);
+
+  const needsNamespaces = objects.some((entry) => resources.get(entry)?.namespaced);
+  const namespaces = Array.from({ length: needsNamespaces ? description.namespaces : 0 }, (_, i) => `${name}-${i + 1}`);
+  await createLoadNamespaces(name, namespaces, target);
+
   function* requests(): Generator<LoadRequest, void> {
     for (const step of planLoad(description))
       yield toLoadRequest(step, resources.get(step.objects) as ResourceDescription, namespaces[step.namespace - 1]);
@@ -68,6 +80,7 @@ export async function describedSource(
   return { requests: requests(), namespaces: new Set(namespaces), owned, notes: () => [] };
 }
 
+/** Finds the API resource for each entry of the description's `objects`. */
 async function resolveResources(
   { objects }: LoadDescription,
   api: ClusterApi,
@@ -96,6 +109,11 @@ export function recordedSource(file: string, speed: number, { api, isCleaned, si
   const counts: ReplayCounts = { playable: 0, incomplete: 0 };
   const namespaces = new Set<string>();
   const createdObjects: OwnedObject[] = [];
+  const recordForCleanup = ({ object }: LoadRequest, response: string): void => {
+    const { uid } = JSON.parse(response).metadata ?? {};
+    if (uid) createdObjects.push({ path: object, uid });
+  };
+
   return {
     requests: replay(file, speed, counts, signal),
     namespaces,
@@ -108,13 +126,8 @@ export function recordedSource(file: string, speed: number, { api, isCleaned, si
         if (ownedNamespace) createdObjects.push(ownedNamespace);
       });
     },
-    created: isCleaned
-      ? ({ object }, response) => {
-          const { uid } = JSON.parse(response).metadata ?? {};
-          if (uid) createdObjects.push({ path: object, uid });
-        }
-      : undefined,
-    // newest first, so that dependencies are deleted last
+    created: isCleaned ? recordForCleanup : undefined,
+    // List the newest objects first, so that their dependencies are deleted last.
     owned: async () => createdObjects.toReversed(),
     notes() {
       if (counts.incomplete > 0)

@@ -27,6 +27,7 @@ export interface WorkloadRunOptions {
   readonly args: boolean;
   /** Whether volumes are mounted at their paths. */
   readonly mounts: boolean;
+  /** Whether to restart the process if it exits by itself. */
   readonly restart?: boolean;
 }
 
@@ -34,6 +35,7 @@ export interface RunSettings {
   readonly options: WorkloadRunOptions;
   /** The user's command, with the path of its program first. */
   readonly argv: readonly string[];
+  /** The API server's URL. */
   readonly server: string;
   readonly namespace: string;
   readonly cluster: ClusterSide;
@@ -45,6 +47,7 @@ export interface RunEnvironment {
   readonly env: NodeJS.ProcessEnv;
   /** Connects to the process at a port of the pod; undefined if it does not listen there. */
   connect(requested: RequestedPort): Promise<Socket | undefined>;
+  /** Replaces a volume's files. `mount` is an index into the container's mounts. */
   updateFiles(mount: number, files: readonly RunFile[]): void;
   updatePorts(): Promise<void>;
   close(): Promise<void>;
@@ -66,7 +69,8 @@ async function findAndReportTakenPorts({ ports }: RunContainer, { options, warn 
     socket?.destroy();
     return socket !== undefined;
   };
-  const taken = (await Promise.all(ports.map(async (port) => ((await isTaken(port)) ? [port] : [])))).flat();
+  const isTakenByIndex = await Promise.all(ports.map(isTaken));
+  const taken = ports.filter((_, i) => isTakenByIndex[i]);
   for (const port of taken)
     warn(
       `port ${options.port?.get(port) ?? port} is in use on this machine. Use --network pod, or let the program listen on another port and pass --port ${port}=PORT`,
@@ -111,18 +115,24 @@ async function openNamespaces(
   }
 }
 
+/**
+ * Writes the container's volumes below `folder`. The pod's name resolution files, such as resolv.conf, are returned
+ * only if the process uses the pod network.
+ */
+function placeUsedVolumes(folder: string, { mounts }: RunContainer, { network }: WorkloadRunOptions): PlacedVolume[] {
+  const volumes = placeVolumes(folder, mounts);
+  if (network === "pod") return volumes;
+  const resolverFiles = mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
+  return volumes.filter((volume) => !resolverFiles.includes(volume.path));
+}
+
 export async function prepareRunEnvironment(container: RunContainer, settings: RunSettings): Promise<RunEnvironment> {
   const { options, argv, namespace } = settings;
   const cleanup = createShutdownStack();
   const folder = temporaryFolder();
   cleanup.add(() => removeFolder(folder));
   try {
-    // Skip the pod's name resolution files, such as resolv.conf, unless the process uses the pod network.
-    const resolverFiles =
-      options.network === "pod"
-        ? []
-        : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
-    const volumes = placeVolumes(folder, container.mounts).filter((volume) => !resolverFiles.includes(volume.path));
+    const volumes = placeUsedVolumes(folder, container, options);
     const root = path.join(folder, "root");
     // A volume is not mounted if it would hide a host path that the process needs. It is then available only below
     // `root`.
@@ -133,20 +143,15 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
     const unmounted = volumes
       .filter((volume) => !linuxNamespaces || !mountable.includes(volume))
       .map((volume) => volume.path);
+
+    const podNetwork = linuxNamespaces?.network;
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = container.env;
+    const serverUrl = podNetwork ? `https://${host}:${port}` : settings.server;
     const kubeconfig = path.join(folder, "kubeconfig");
     const serviceAccountFolder = volumes.find((volume) => volume.path === TOKEN_MOUNT)?.source;
-    writeFileSync(
-      kubeconfig,
-      JSON.stringify(
-        kubeconfigFor(
-          linuxNamespaces?.network ? `https://${host}:${port}` : settings.server,
-          namespace,
-          serviceAccountFolder,
-        ),
-      ),
-    );
-    const taken = linuxNamespaces?.network ? [] : await findAndReportTakenPorts(container, settings);
+    writeFileSync(kubeconfig, JSON.stringify(kubeconfigFor(serverUrl, namespace, serviceAccountFolder)));
+
+    const taken = podNetwork ? [] : await findAndReportTakenPorts(container, settings);
     const args = options.args ? argumentsOf(container).map((arg) => withRoot(arg, root, unmounted)) : [];
     return {
       argv: [...(linuxNamespaces?.argv ?? []), ...argv, ...args],
@@ -154,22 +159,21 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
         root,
         unmounted,
         kubeconfig,
-        server: linuxNamespaces?.network ? undefined : new URL(settings.server),
+        server: podNetwork ? undefined : new URL(settings.server),
       }),
       async connect({ port: podPort, isNamed, isLocal }) {
         const mappedPort = options.port?.get(podPort);
-        if (linuxNamespaces?.network)
-          return linuxNamespaces.network.connect(mappedPort ?? podPort, isLocal).catch(() => undefined);
+        if (podNetwork) return podNetwork.connect(mappedPort ?? podPort, isLocal).catch(() => undefined);
         // Forward only ports that the container or a Service declares, or that the user has mapped. They must also have
         // been free at startup. Otherwise pods could reach unrelated programs on this machine.
         const mayForward = (isNamed || mappedPort !== undefined) && !taken.includes(podPort);
         return mayForward ? connectLocally(mappedPort ?? podPort).catch(() => undefined) : undefined;
       },
       updateFiles(mount, files) {
-        // as in a pod, subPath mounts are not updated
+        // As in a pod, subPath mounts are not updated.
         if (!container.mounts[mount].subPath) writeVolume(volumeFolder(folder, mount), files);
       },
-      updatePorts: async () => linuxNamespaces?.network?.update(),
+      updatePorts: async () => podNetwork?.update(),
       close: () => cleanup.unwind(),
     };
   } catch (error) {

@@ -47,7 +47,7 @@ function resolveParentLinks(file: string): string {
   return existsSync(resolved) && statSync(resolved).isDirectory() ? realpathSync(resolved) : resolved;
 }
 
-/** Creates the file or folder on which `source` can be mounted. */
+/** Creates an empty file or folder to mount on, unless it exists. */
 function makeMountPoint(target: string, isFolder: boolean): void {
   mkdirSync(isFolder ? target : path.dirname(target), { recursive: true });
   if (!isFolder && !entryExists(target)) writeFileSync(target, "");
@@ -79,42 +79,46 @@ function mirrorHostFolder(root: string, folder: string, missing: readonly string
     const file = path.join(folder, entry.name);
     const target = path.join(root, file);
     if (missing.includes(file)) return [];
-    if (missing.some((missingPath) => isWithin(missingPath, file)))
-      return entry.isDirectory() ? mirrorHostFolder(root, file, missing) : [];
-    if (entry.isSymbolicLink()) symlinkSync(readlinkSync(file), target);
-    else makeMountPoint(target, entry.isDirectory());
-    return entry.isSymbolicLink() ? [] : [[file, target]];
+    const isAncestorOfMissing = missing.some((missingPath) => isWithin(missingPath, file));
+    if (isAncestorOfMissing) return entry.isDirectory() ? mirrorHostFolder(root, file, missing) : [];
+    if (entry.isSymbolicLink()) {
+      symlinkSync(readlinkSync(file), target);
+      return [];
+    }
+    makeMountPoint(target, entry.isDirectory());
+    return [[file, target]];
   });
 }
 
 /** Creates the new root directory, and returns its bind mounts in mount order. */
 function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBinding[] {
+  // Sort by path length, so that a volume is mounted before those nested in it.
   const volumes = requested
     .map((volume) => ({ ...volume, path: resolveParentLinks(volume.path) }))
     .sort((a, b) => a.path.length - b.path.length);
   const isFolder = ({ source }: PlacedVolume): boolean => statSync(source).isDirectory();
+
   // The volumes that have no mount point on the host or in an enclosing volume.
   const missing: PlacedVolume[] = [];
   for (const volume of volumes) {
     const enclosingVolume = volumes.findLast(
       (other) => other.path.length < volume.path.length && isWithin(volume.path, other.path),
     );
-    if (enclosingVolume)
-      makeMountPoint(
-        path.join(enclosingVolume.source, path.relative(enclosingVolume.path, volume.path)),
-        isFolder(volume),
-      );
+    if (enclosingVolume) {
+      const relativePath = path.relative(enclosingVolume.path, volume.path);
+      makeMountPoint(path.join(enclosingVolume.source, relativePath), isFolder(volume));
+      continue;
+    }
     // Anyone can write to /tmp, so create the mount point on the host. /tmp then need not be recreated, and stays
     // shared with the host.
-    else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
-    if (!enclosingVolume && !hasHostMountPoint(volume)) missing.push(volume);
+    if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
+    if (!hasHostMountPoint(volume)) missing.push(volume);
   }
-  const mirrored = mirrorHostFolder(
-    root,
-    "/",
-    missing.map((volume) => volume.path),
-  );
+
+  const missingPaths = missing.map((volume) => volume.path);
+  const mirrored = mirrorHostFolder(root, "/", missingPaths);
   for (const volume of missing) makeMountPoint(path.join(root, volume.path), isFolder(volume));
+  // pivot_root moves the host's root folder here.
   mkdirSync(path.join(root, ".machine"), { recursive: true });
   return [...mirrored, ...volumes.map((volume): FolderBinding => [volume.source, path.join(root, volume.path)])];
 }
@@ -156,18 +160,25 @@ export function openMounts(
 }
 
 /** Returns the prefix that runs a command in the namespaces, with the same user and working directory. */
-export const nsenterPrefix = (
+export function nsenterPrefix(
   { nsenter, unshare }: NamespaceTools,
   holderPid: number,
   hasNetwork: boolean,
-): readonly string[] => [
-  ...[
+): readonly string[] {
+  const enterNamespaces = [
     nsenter,
     `--target=${holderPid}`,
     "--user",
     "--mount",
     ...(hasNetwork ? NETWORK_NAMESPACE_FLAGS : []),
     "--preserve-credentials",
-  ],
-  ...[unshare, `--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`, `--wd=${process.cwd()}`, "--"],
-];
+  ];
+  // The user is root in those namespaces. A nested user namespace restores the original IDs.
+  const restoreUser = [
+    unshare,
+    `--map-user=${process.getuid?.()}`,
+    `--map-group=${process.getgid?.()}`,
+    `--wd=${process.cwd()}`,
+  ];
+  return [...enterNamespaces, ...restoreUser, "--"];
+}

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { connect, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type RunContainer, splice } from "../../cluster/run/messages.js";
-import { startNamespaceHolder } from "../namespaces/holder.js";
+import { type NamespaceHolder, startNamespaceHolder } from "../namespaces/holder.js";
 import { createSocketBroker } from "../namespaces/socket-broker.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { createResolver, MACHINE_ADDRESS } from "./dns.js";
@@ -78,13 +78,8 @@ function machinePorts(): number[] {
   return [...tables.join("").matchAll(/^ *\d+: \w+:(\w+) \w+:\w+ 0A /gm)].map(([, port]) => Number.parseInt(port, 16));
 }
 
-/** Sets up the pod's network in the namespaces of `holderPid`. Rejects if the host does not allow namespaces. */
-export async function openPodNetwork(
-  tools: NamespaceTools,
-  holderPid: number,
-  { address, mounts }: RunContainer,
-  cluster: ClusterSide,
-): Promise<PodNetwork> {
+/** Creates the gateway namespace, and links it to the pod's. Its holder process prints its PID as its first line. */
+function startGateway(tools: NamespaceTools, holderPid: number, address: string): Promise<NamespaceHolder> {
   const newNetworkNamespace = [
     tools.nsenter,
     `--target=${holderPid}`,
@@ -93,51 +88,67 @@ export async function openPodNetwork(
     tools.unshare,
     "--net",
   ];
-  const gateway = await startNamespaceHolder([
-    ...newNetworkNamespace,
-    "sh",
-    "-euc",
-    SETUP,
-    "sh",
-    String(holderPid),
-    address,
-  ]);
+  return startNamespaceHolder([...newNetworkNamespace, "sh", "-euc", SETUP, "sh", String(holderPid), address]);
+}
+
+/** Reads the name server and the search domains from the pod's /etc/resolv.conf. */
+function readResolvConf(mounts: RunContainer["mounts"]) {
+  const resolvConf = mounts
+    .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
+    .join("");
+  const [, nameServer] = /^nameserver (\S+)/m.exec(resolvConf) ?? [];
+  const searchDomains = /^search (.*)/m.exec(resolvConf)?.[1].split(" ") ?? [];
+  return { nameServer, searchDomains };
+}
+
+/** Forwards a connection of the process to this machine, to an external host, or into the cluster. */
+async function forward(
+  socket: Socket,
+  nameResolver: ReturnType<typeof createResolver>,
+  cluster: ClusterSide,
+): Promise<void> {
+  // Every address is local in the gateway namespace, so the socket's local address is the one that the process dialled.
+  const { localAddress: destination = "", localPort: port = 0 } = socket;
+  socket.allowHalfOpen = true;
+  socket.setNoDelay().on("error", () => socket.destroy());
+  if (destination === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
+  if (nameResolver.isExternal(destination)) return splice(socket, connect({ host: destination, port, noDelay: true }));
+  const tunnel = await cluster.connect(destination, port).catch(() => undefined);
+  if (tunnel) splice(socket, tunnel);
+  else if (!socket.destroyed) socket.resetAndDestroy();
+}
+
+/** Sets up the pod's network in the namespaces of `holderPid`. Rejects if the host does not allow namespaces. */
+export async function openPodNetwork(
+  tools: NamespaceTools,
+  holderPid: number,
+  { address, mounts }: RunContainer,
+  cluster: ClusterSide,
+): Promise<PodNetwork> {
+  const gateway = await startGateway(tools, holderPid, address);
   const gatewayPid = Number(gateway.line);
   // A socket broker is a helper process that opens sockets in another network namespace, and hands them to this
   // process.
   const gatewayBroker = createSocketBroker(tools, gatewayPid, BROKER_IDLE_MS);
   const podBroker = createSocketBroker(tools, holderPid);
-  const resolvConf = mounts
-    .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
-    .join("");
-  const nameResolver = createResolver(cluster.queryDns, /^search (.*)/m.exec(resolvConf)?.[1].split(" ") ?? []);
+  const { nameServer, searchDomains } = readResolvConf(mounts);
+  const nameResolver = createResolver(cluster.queryDns, searchDomains);
+
+  /** The forwarding server of each port, or undefined if listening failed. */
   const servers = new Map<number, Promise<Server | undefined>>();
-
-  async function forward(socket: Socket): Promise<void> {
-    const { localAddress: destination = "", localPort: port = 0 } = socket;
-    socket.allowHalfOpen = true;
-    socket.setNoDelay().on("error", () => socket.destroy());
-    if (destination === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
-    if (nameResolver.isExternal(destination))
-      return splice(socket, connect({ host: destination, port, noDelay: true }));
-    const tunnel = await cluster.connect(destination, port).catch(() => undefined);
-    if (tunnel) splice(socket, tunnel);
-    else if (!socket.destroyed) socket.resetAndDestroy();
+  async function listen(port: number): Promise<Server> {
+    const server = await gatewayBroker.listen(port, "0.0.0.0");
+    return server.on("connection", (socket) => forward(socket, nameResolver, cluster)).on("error", () => {});
   }
-
   async function update(): Promise<void> {
-    const listen = async (port: number): Promise<Server> =>
-      (await gatewayBroker.listen(port, "0.0.0.0")).on("connection", forward).on("error", () => {});
-    for (const port of [...DEFAULT_PORTS, ...cluster.ports(), ...machinePorts()])
-      if (!servers.has(port))
-        servers.set(
-          port,
-          listen(port).catch(() => undefined),
-        );
+    for (const port of [...DEFAULT_PORTS, ...cluster.ports(), ...machinePorts()]) {
+      if (servers.has(port)) continue;
+      const listening = listen(port).catch(() => undefined);
+      servers.set(port, listening);
+    }
     await Promise.all(servers.values());
   }
 
-  const [, nameServer] = /^nameserver (\S+)/m.exec(resolvConf) ?? [];
   const dnsSocket = await gatewayBroker.bind(DNS_PORT, nameServer);
   dnsSocket.on("error", () => {});
   let isClosed = false;
@@ -148,6 +159,7 @@ export async function openPodNetwork(
     if (response?.readUInt16BE(ANSWER_COUNT_OFFSET) && !isClosed) await update();
     if (response && !isClosed) dnsSocket.send(response, from.port, from.address);
   });
+
   await update();
   return {
     connect: (port, isLocal) => (isLocal ? podBroker.connect(port) : gatewayBroker.connect(port, address)),

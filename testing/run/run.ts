@@ -45,8 +45,10 @@ class WorkloadRun {
   private readonly pendingDnsQueries = new Map<number, (response: Buffer | undefined) => void>();
   private readonly settings: RunSettings;
   private runId = "";
+  /** The ports of the cluster's Services and their endpoints. */
   private ports: readonly number[] = [];
   private lastDnsQueryId = 0;
+  /** Once set, the process is not started again. */
   private isEnding = false;
   private failure: Error | undefined;
   /** Resolves when the latest process has exited and its environment is cleaned up. */
@@ -80,7 +82,10 @@ class WorkloadRun {
   /** Forwards a signal from the user, and ends the run when the process exits. */
   stop(signal: NodeJS.Signals): void {
     this.isEnding = true;
-    void this.serialize(async () => (this.current ? this.current.process.signal(signal) : this.finish(0)));
+    void this.serialize(async () => {
+      if (this.current) this.current.process.signal(signal);
+      else this.finish(0);
+    });
   }
 
   private fail(error: Error): void {
@@ -117,11 +122,12 @@ class WorkloadRun {
         return message.signal === "SIGTERM" ? this.terminate(current) : this.kill(current);
       case "connect":
         return void this.accept(message.id, current?.environment.connect(message));
-      case "answer":
-        this.pendingDnsQueries.get(message.id)?.(
-          message.message === undefined ? undefined : Buffer.from(message.message, "base64"),
-        );
+      case "answer": {
+        const response = message.message === undefined ? undefined : Buffer.from(message.message, "base64");
+        const resolveQuery = this.pendingDnsQueries.get(message.id);
+        resolveQuery?.(response);
         this.pendingDnsQueries.delete(message.id);
+      }
     }
   }
 
@@ -136,19 +142,23 @@ class WorkloadRun {
    */
   private kill(run: ProcessRun): void {
     this.terminate(run);
-    setTimeout(() => this.current === run && run.process.signal("SIGKILL"), MIN_GRACE_MS).unref();
+    setTimeout(() => {
+      if (this.current === run) run.process.signal("SIGKILL");
+    }, MIN_GRACE_MS).unref();
   }
 
   /**
-   * Completes an incoming pod connection: pipes the socket to the process into a new tunnel to the cluster, or reports
-   * a refusal.
+   * Completes an incoming connection to the pod. `connecting` resolves to a socket to the process, which is joined to a
+   * new tunnel to the cluster. If either cannot be opened, the connection is reported as refused.
    */
   private async accept(id: number, connecting: Promise<Socket | undefined> | undefined): Promise<void> {
-    const socket = (await connecting)?.on("error", () => {});
-    const tunnel =
-      socket && (await this.open("run/accept", { run: this.runId, connection: id }).catch(() => undefined));
-    if (socket && tunnel) return splice(socket, tunnel);
-    socket?.destroy();
+    const socket = await connecting;
+    if (socket) {
+      socket.on("error", () => {});
+      const tunnel = await this.open("run/accept", { run: this.runId, connection: id }).catch(() => undefined);
+      if (tunnel) return splice(socket, tunnel);
+      socket.destroy();
+    }
     this.send({ type: "refused", id });
   }
 
@@ -197,6 +207,7 @@ export async function runWorkload(
     throw new UserError(
       `specify the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`,
     );
+
   const argv = resolveProgram(command);
   const api = await connect(kubeconfig);
   const namespace = options.namespace || api.namespace;
@@ -204,6 +215,7 @@ export async function runWorkload(
   const socket = await open("run", { workload, namespace, container: options.container, network: options.network });
   const run = new WorkloadRun(socket, open, { options, argv, namespace, server: api.access.url, warn });
   for (const signal of SIGNALS) process.on(signal, () => run.stop(signal));
+
   const explain = async (): Promise<void> => {
     const { text } = await requireSuccess(
       api.ask("GET", `/mockube/why?${new URLSearchParams({ object: workload, namespace })}`),
@@ -213,6 +225,7 @@ export async function runWorkload(
   setTimeout(() => {
     if (!run.hasStarted) explain().catch(() => {});
   }, EXPLAIN_AFTER_MS).unref();
+
   const result = await run.result;
   await new Promise<void>((resolve) => (socket.destroyed ? resolve() : socket.on("close", resolve).end()));
   if (result instanceof Error) throw result;

@@ -59,6 +59,17 @@ const resolveSubPath = (volume: string, subPath: string): string =>
 
 export const entryExists = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 
+/** Points the volume's `..data` link at a new folder. Returns the folder that it pointed at before, if any. */
+function switchDataLink(folder: string, newDataFolder: string): string | undefined {
+  const link = path.join(folder, DATA_LINK);
+  const oldDataFolder = entryExists(link) ? path.join(folder, readlinkSync(link)) : undefined;
+  symlinkSync(path.basename(newDataFolder), `${link}_tmp`);
+  // Windows cannot replace a link to a folder.
+  if (oldDataFolder && THIS_HOST.isWindows) unlinkSync(link);
+  renameSync(`${link}_tmp`, link);
+  return oldDataFolder;
+}
+
 /**
  * Replaces a volume's files atomically, as the kubelet does, so that file watchers behave as in a pod. Source:
  * pkg/volume/util/atomic_writer.go.
@@ -74,18 +85,17 @@ export function writeVolume(folder: string, files: readonly RunFile[], host?: Ho
     // Keep only the permission bits, and always let the owner read the file.
     writeFileSync(file, Buffer.from(content, "base64"), { mode: (mode & 0o777) | 0o400 });
   }
-  const link = path.join(folder, DATA_LINK);
-  const oldDataFolder = entryExists(link) ? path.join(folder, readlinkSync(link)) : undefined;
-  symlinkSync(path.basename(newDataFolder), `${link}_tmp`);
-  // Windows cannot replace a link to a folder
-  if (oldDataFolder && THIS_HOST.isWindows) unlinkSync(link);
-  renameSync(`${link}_tmp`, link);
+
+  const oldDataFolder = switchDataLink(folder, newDataFolder);
   const names = readdirSync(newDataFolder);
-  // remove stale links first, because new names may differ from them only in case
-  for (const name of oldDataFolder ? readdirSync(oldDataFolder) : [])
+  const oldNames = oldDataFolder ? readdirSync(oldDataFolder) : [];
+  // Remove stale links first, because new names may differ from them only in case.
+  for (const name of oldNames) {
     if (!names.includes(name)) rmSync(path.join(folder, name), { force: true });
-  for (const name of names)
+  }
+  for (const name of names) {
     if (!entryExists(path.join(folder, name))) symlinkSync(path.join(DATA_LINK, name), path.join(folder, name));
+  }
   if (oldDataFolder) rmSync(oldDataFolder, { recursive: true });
 }
 
@@ -101,7 +111,7 @@ function requireSymbolicLinks(folder: string): void {
   }
 }
 
-/** Returns the folder that has the volume of this mount. */
+/** Returns the folder for a volume. `mount` is an index into the container's mounts. */
 export const volumeFolder = (folder: string, mount: number): string => path.join(folder, "volumes", String(mount));
 
 /**
@@ -134,7 +144,8 @@ function mergeLinks(link: string, source: string): void {
 /** Creates symlinks to the volumes under `root`. */
 export function linkVolumes(root: string, volumes: readonly PlacedVolume[]): void {
   const resolvePath = createPathResolver(root, hostNamesFor(root));
-  for (const volume of [...volumes].sort((a, b) => b.path.length - a.path.length)) {
+  const innermostFirst = [...volumes].sort((a, b) => b.path.length - a.path.length);
+  for (const volume of innermostFirst) {
     const link = resolvePath(volume.path);
     mkdirSync(path.dirname(link), { recursive: true });
     mergeLinks(link, volume.source);

@@ -37,7 +37,9 @@ function* enclosingSuites(inner: Suite): Iterable<Suite> {
 
 /** Finds the fixture that a hook destructures by parsing its source, as Vitest does. */
 export function requestedFixture(hook: (...args: never[]) => unknown): FixtureName | undefined {
-  const [, destructuredNames = ""] = (hook.length > 0 && /\(\s*\{([^}]*)\}/.exec(String(hook))) || [];
+  if (hook.length === 0) return undefined;
+  // Matches the `({ a, b }` at the start of the parameter list.
+  const [, destructuredNames = ""] = /\(\s*\{([^}]*)\}/.exec(String(hook)) ?? [];
   if (/\bthreadCluster\b/.test(destructuredNames)) return "threadCluster";
   return /\bcluster\b/.test(destructuredNames) ? "cluster" : undefined;
 }
@@ -70,6 +72,26 @@ async function runHook(cluster: Cluster | ThreadCluster, hook: () => unknown): P
     throw termination ? Object.assign(termination, { cause: outcome.reason }) : outcome.reason;
   if (termination) throw termination;
   return outcome.value;
+}
+
+/** Forks a cluster, and runs a layer's hook on the fork. If the hook returns a function, it is added to `teardowns`. */
+async function forkWithHook(
+  parent: Cluster | ThreadCluster,
+  hookLayer: HookLayer,
+  userHook: BeforeAllHook,
+  teardowns: (() => unknown)[],
+): Promise<Cluster | ThreadCluster> {
+  const fork = await parent.fork();
+  const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, hookLayer);
+  try {
+    const teardown = await runHook(fork, () => userHook(hookArgument(hookLayer.name, fork)));
+    if (typeof teardown === "function") teardowns.push(() => runHook(fork, () => teardown()));
+  } finally {
+    restoreKubeconfig();
+  }
+  // Wait until the controllers have reacted to the changes.
+  await fork.settle();
+  return fork;
 }
 
 /** Tracks the clusters of each `beforeAll` hook. `baseClusters` provides the unmodified base clusters. */
@@ -105,17 +127,7 @@ export function createHookLayers(
             name,
             clusters: createBaseClusterCache(async (clusterOptions: object) => {
               const parent = await latestClusters(name, suite, hookLayer).getOrStart(clusterOptions);
-              const fork = await parent.fork();
-              const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, hookLayer);
-              try {
-                const teardown = await runHook(fork, () => userHook(hookArgument(name, fork)));
-                if (typeof teardown === "function") teardowns.push(() => runHook(fork, () => teardown()));
-              } finally {
-                restoreKubeconfig();
-              }
-              // waits until controllers have reacted to the changes
-              await fork.settle();
-              return fork;
+              return forkWithHook(parent, hookLayer, userHook, teardowns);
             }),
           };
           layer = hookLayer;

@@ -1,6 +1,8 @@
 /** The UI strings of the classroom pages. */
 const en = {
   language: "en",
+
+  // The teacher's board, with one row for each learner.
   board: "Class",
   learner: "Learner",
   step: "Step",
@@ -26,6 +28,8 @@ const en = {
   solutions: (count: number) => `${count} ${count === 1 ? "solution" : "solutions"}`,
   score: (points: number, all: number, passed: boolean) =>
     `${points} of ${all} points, ${passed ? "passed" : "not passed"}`,
+
+  // Starting the next lab.
   nextLab: "Next lab",
   start: "Start for everyone",
   starting: "Starting…",
@@ -39,6 +43,8 @@ const en = {
       .join(" "),
   notStarted: (names: readonly string[]) => `The lab did not start for ${names.join(", ")}.`,
   retry: "Retry",
+
+  // The results file.
   download: "Download results (CSV)",
   csv: {
     headings: ["Name", "Lab", "Status", "Steps done", "Steps", "Hints", "Solutions", "Points", "Out of", "Passed"],
@@ -48,14 +54,19 @@ const en = {
     yes: "yes",
     no: "no",
   },
+
   theme: "Light or dark",
   lost: "The class server is not responding. Retrying…",
+
+  // Joining a class.
   code: "Your code:",
   enter: "Open my page",
   wrongCode: "That code is not valid. Check the code that you were given.",
   manyCodes: "Too many wrong codes were entered. Yours will be retried in a moment.",
   join: "Learners open this address and enter their code:",
   refused: "This page needs the link that `mockube class` prints.",
+
+  // The instructions for the kit: the kubeconfig and lab files that a learner can download.
   kit: (name: string) => `${name}: work with kubectl on your own machine`,
   save: "Save these files into a new folder:",
   terminal: "Open a terminal in this folder, and tell kubectl where your cluster is:",

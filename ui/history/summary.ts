@@ -1,5 +1,6 @@
 /** The fields of each kind that the web UI displays. */
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
+
 export interface SummaryBase {
   readonly namespace: string;
   readonly name: string;
@@ -15,12 +16,14 @@ export interface PodSummary extends SummaryBase {
   /** The status as in `kubectl get pods`. */
   readonly status: string;
   readonly ready: boolean;
+  /** The pod has succeeded or failed. */
   readonly ended?: true;
   readonly restarts: number;
   readonly node?: string;
   readonly ip?: string;
   /** The Service that should publish the pod's hostname. Undefined if the pod sets no hostname. */
   readonly subdomain?: string;
+  /** The names of the pod's PersistentVolumeClaims. */
   readonly claims: readonly string[];
   readonly labels?: LabelPairs;
   /** The pod's container names, if there are several. */
@@ -38,6 +41,7 @@ export interface WorkloadSummary extends SummaryBase {
     | "CronJob";
   /** The desired number of pods, if specified. */
   readonly wanted?: number;
+  /** The number of ready pods, or of succeeded pods for a Job. */
   readonly ready: number;
   /** A StatefulSet's start ordinal. */
   readonly first?: number;
@@ -114,6 +118,7 @@ export interface ReachPeer {
 
 export interface PolicySummary extends SummaryBase {
   readonly kind: "NetworkPolicy";
+  /** Selects the pods that the policy applies to. */
   readonly pods: LabelSelector;
   /** The ingress rules. A rule without `from` allows all sources. Undefined if the policy does not restrict ingress. */
   readonly ingress?: readonly { readonly from?: readonly ReachPeer[]; readonly ports: readonly string[] }[];

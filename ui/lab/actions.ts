@@ -23,109 +23,138 @@ interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next
   translate(): void;
 }
 
+/** Sends a lab's requests, and keeps the state of the lab panel up to date. */
+class LabPanelUpdater {
+  /** A request counter, which prevents a stale response from overwriting a newer one. */
+  private latestRequest = 0;
+
+  constructor(
+    private readonly server: PageApi,
+    private readonly getState: () => LabView,
+    private readonly setState: (change: Pick<LabView, "lab">) => void,
+  ) {}
+
+  /** Sends a request in the page's language. It is a POST if it has a body, even an empty one. */
+  request<T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> {
+    const parameters = new URLSearchParams({ ...query, language: this.getState().language });
+    return this.server.request<T>(`${path}?${parameters}`, body);
+  }
+
+  update(part: Partial<LabState>): void {
+    const { lab } = this.getState();
+    if (lab) this.setState({ lab: { ...lab, ...part } });
+  }
+
+  /** Shows a step. A finished exam's result stays visible while the learner reviews its tasks. */
+  showStep(course: LabCourse): void {
+    const result = course.exam?.finished ? this.getState().lab?.result : undefined;
+    this.setState({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
+  }
+
+  /** Fetches the lab and updates the panel, unless a newer request has started in the meantime. */
+  async reload(): Promise<LabCourse> {
+    const requestNumber = ++this.latestRequest;
+    const course = await this.request<LabCourse>("/lab");
+    if (requestNumber !== this.latestRequest) return course;
+
+    const { lab } = this.getState();
+    // A new `begun` time means that a step was started or reset.
+    if (!lab || lab.course.begun !== course.begun) this.showStep(course);
+    else if (JSON.stringify(course) !== JSON.stringify(lab.course)) this.update({ course });
+    return course;
+  }
+
+  /** Ends an exam, or shows the result of a finished one again. */
+  async showResult(): Promise<void> {
+    const result = await this.request<ExamSummary>("/lab/finish", {});
+    await this.reload();
+    this.update({ result });
+  }
+
+  /**
+   * Reloads the lab, and then the result if the exam has finished. The order matters: the class may have moved on to a
+   * new exam, which a request for the result would end.
+   */
+  async refresh({ isResultStale = false } = {}): Promise<void> {
+    const { exam } = await this.reload();
+    if (exam?.finished && (isResultStale || !this.getState().lab?.result)) await this.showResult();
+  }
+
+  async moveToStep(path: string, query?: Record<string, string>): Promise<void> {
+    const course = await this.request<LabCourse>(path, {}, query);
+    this.latestRequest++;
+    this.showStep(course);
+  }
+
+  async checkStep(): Promise<void> {
+    const checked = await this.request<CheckResult>("/lab/check", {});
+    const { lab } = this.getState();
+    if (lab) this.update({ course: { ...lab.course, checked }, checkCount: (lab.checkCount ?? 0) + 1 });
+    // Passing the checks changes the progress, and may finish the lab.
+    if (checked.missing.length === 0) await this.reload();
+  }
+
+  async showHint(): Promise<void> {
+    await this.request("/lab/hint", {});
+    await this.reload();
+  }
+
+  async showSolution(): Promise<void> {
+    const { commands } = await this.request<{ commands: string }>("/lab/solution");
+    this.update({ solution: commands });
+  }
+
+  /** Runs an action unless another one is running. If the action fails, the panel shows the error. */
+  runExclusively(action: () => Promise<void>): void {
+    if (this.getState().lab?.isBusy) return;
+    this.latestRequest++;
+    this.update({ isBusy: true, problem: undefined });
+    void action()
+      .catch((error: Error) =>
+        this.update({ problem: error instanceof PageRequestError ? error.message : this.getState().texts.noResponse }),
+      )
+      .finally(() => this.update({ isBusy: false }));
+  }
+}
+
 export function createLabActions(
   server: PageApi,
   getState: () => LabView,
   setState: (change: Pick<LabView, "lab">) => void,
   signal: AbortSignal,
 ): LabActions {
-  /** A request counter, which prevents a stale response from overwriting a newer one. */
-  let latestRequest = 0;
-  const requestLab = <T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> =>
-    server.request<T>(`${path}?${new URLSearchParams({ ...query, language: getState().language })}`, body);
-  const updateLab = (part: Partial<LabState>): void => {
-    const { lab } = getState();
-    if (lab) setState({ lab: { ...lab, ...part } });
-  };
-  /** Shows a step. A finished exam's result stays visible while the learner reviews its tasks. */
-  const showStep = (course: LabCourse): void => {
-    const result = course.exam?.finished ? getState().lab?.result : undefined;
-    setState({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
-  };
-
-  /** Fetches the lab and updates the panel, unless a newer request has started in the meantime. */
-  async function reloadLab(): Promise<LabCourse> {
-    const requestNumber = ++latestRequest;
-    const course = await requestLab<LabCourse>("/lab");
-    if (requestNumber !== latestRequest) return course;
-    const { lab } = getState();
-    // A new `begun` time means that a step was started or reset.
-    if (!lab || lab.course.begun !== course.begun) showStep(course);
-    else if (JSON.stringify(course) !== JSON.stringify(lab.course)) updateLab({ course });
-    return course;
-  }
-  /** Ends an exam, or shows the result of a finished one again. */
-  async function showResult(): Promise<void> {
-    const result = await requestLab<ExamSummary>("/lab/finish", {});
-    await reloadLab();
-    updateLab({ result });
-  }
-  /**
-   * Reloads the lab, and then the result if the exam has finished. The order matters: the class may have moved on to a
-   * new exam, which a request for the result would end.
-   */
-  async function refresh(isResultStale = false): Promise<void> {
-    const { exam } = await reloadLab();
-    if (exam?.finished && (isResultStale || !getState().lab?.result)) await showResult();
-  }
-  /** Wraps an action so that it is ignored while another one runs, and so that its error is shown in the panel. */
-  const exclusiveAction = (work: () => Promise<void>) => (): void => {
-    if (getState().lab?.isBusy) return;
-    latestRequest++;
-    updateLab({ isBusy: true, problem: undefined });
-    void work()
-      .catch((error: Error) =>
-        updateLab({ problem: error instanceof PageRequestError ? error.message : getState().texts.noResponse }),
-      )
-      .finally(() => updateLab({ isBusy: false }));
-  };
-  const moveToStep = async (path: string, query?: Record<string, string>): Promise<void> => {
-    const course = await requestLab<LabCourse>(path, {}, query);
-    latestRequest++;
-    showStep(course);
-  };
-
+  const panel = new LabPanelUpdater(server, getState, setState);
   return {
     async begin(onFound) {
       const course = await server.request<LabCourse | NoCourse>("/lab");
       if (course.title === undefined) return;
       onFound(course);
+
       const timer = setInterval(() => {
-        if (!document.hidden && !getState().lab?.isBusy) refresh().catch(() => {});
+        if (!document.hidden && !getState().lab?.isBusy) panel.refresh().catch(() => {});
       }, POLL_MS);
       signal.addEventListener("abort", () => clearInterval(timer));
-      if (course.language === getState().language) showStep(course);
-      else await reloadLab();
-      if (course.exam?.finished) exclusiveAction(showResult)();
+
+      if (course.language === getState().language) panel.showStep(course);
+      else await panel.reload();
+      if (course.exam?.finished) panel.runExclusively(() => panel.showResult());
     },
     translate() {
       if (!getState().lab) return;
-      updateLab({ problem: undefined });
-      const isResultStale = true;
-      refresh(isResultStale).catch(() => {});
+      panel.update({ problem: undefined });
+      panel.refresh({ isResultStale: true }).catch(() => {});
     },
-    check: exclusiveAction(async () => {
-      const checked = await requestLab<CheckResult>("/lab/check", {});
-      const { lab } = getState();
-      if (lab) updateLab({ course: { ...lab.course, checked }, checkCount: (lab.checkCount ?? 0) + 1 });
-      // A pass changes the progress, and may finish the lab.
-      if (checked.missing.length === 0) await reloadLab();
-    }),
-    hint: exclusiveAction(async () => {
-      await requestLab("/lab/hint", {});
-      await reloadLab();
-    }),
-    solution: exclusiveAction(async () =>
-      updateLab({ solution: (await requestLab<{ commands: string }>("/lab/solution")).commands }),
-    ),
-    next: exclusiveAction(() => moveToStep("/lab/next")),
-    goToTask: (number) => exclusiveAction(() => moveToStep("/lab/step", { number: String(number) }))(),
+    check: () => panel.runExclusively(() => panel.checkStep()),
+    hint: () => panel.runExclusively(() => panel.showHint()),
+    solution: () => panel.runExclusively(() => panel.showSolution()),
+    next: () => panel.runExclusively(() => panel.moveToStep("/lab/next")),
+    goToTask: (number) => panel.runExclusively(() => panel.moveToStep("/lab/step", { number: String(number) })),
     reset() {
       if (!getState().lab?.isBusy && confirm(getState().texts.sureToReset))
-        exclusiveAction(() => moveToStep("/lab/reset"))();
+        panel.runExclusively(() => panel.moveToStep("/lab/reset"));
     },
     finish() {
-      if (confirm(getState().texts.sureToFinish)) exclusiveAction(showResult)();
+      if (confirm(getState().texts.sureToFinish)) panel.runExclusively(() => panel.showResult());
     },
   };
 }

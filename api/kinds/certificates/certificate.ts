@@ -51,49 +51,56 @@ const KNOWN_EXTENSIONS = new Set([
 /** The bit of KeyUsage that lets a key sign certificates. */
 const CERT_SIGN = 0x04;
 
+/** The ASN.1 class of tags such as `[0]` and `[3]`. */
+const CONTEXT_SPECIFIC = 2;
+const EXTENSIONS_TAG = 3;
+/** The value of the version field for X.509 version 3. The field is zero-based. */
+const VERSION_3 = 2;
+
+/** Removes the version from the start of a certificate's fields, and returns it. Version 1 has no such field. */
+function takeVersion(fields: DerElement[]): number {
+  const [first] = fields;
+  if (first?.class !== CONTEXT_SPECIFIC) return 0;
+  fields.shift();
+  return new DerReader(first.content).integer("int").at(-1) ?? 0;
+}
+
 /** Parses an X.509 certificate. Throws DerError if it is malformed. */
 export function readCertificate({ raw, validFrom, validTo }: X509Certificate): Certificate {
   const outer = new DerReader(raw).sequence("certificate").reader;
   const { reader: toBeSigned, encoded: signed } = outer.sequence("tbsCertificate");
   const algorithm = readAlgorithm(outer);
   const signature = outer.bits();
+
   const fields = toBeSigned.rest();
-  // The version field has a context-specific tag (class 2), and is absent from version 1 certificates. Its value is
-  // zero-based, so 2 means version 3.
-  const version =
-    fields[0]?.class === 2 ? (new DerReader((fields.shift() as DerElement).content).integer("int").at(-1) ?? 0) : 0;
+  const version = takeVersion(fields);
   const notBefore = Date.parse(validFrom);
   const notAfter = Date.parse(validTo);
   // The skipped fields are the serial number, the signature algorithm and the validity.
   const [, , issuer, , subject, publicKey, ...optionalFields] = fields;
-  if (!issuer || !subject || !publicKey || Number.isNaN(notBefore + notAfter))
+  if (!issuer || !subject || !publicKey || Number.isNaN(notBefore) || Number.isNaN(notAfter))
     throw new DerError("x509: malformed certificate");
+
   const publicKeyInfo = new DerReader(publicKey.content);
   const key = readKey(readAlgorithm(publicKeyInfo), publicKeyInfo.bits());
   // Called only to reject a malformed issuer.
   readAttributes(issuer.encoded, "refuse");
-  // The extensions have the context-specific tag [3].
-  const extensions = readExtensions(optionalFields.find((field) => field.class === 2 && field.tag === 3));
+  const extensions = readExtensions(
+    optionalFields.find((field) => field.class === CONTEXT_SPECIFIC && field.tag === EXTENSIONS_TAG),
+  );
   return {
-    ...{
-      raw,
-      issuer: issuer.encoded,
-      subject: subject.encoded,
-      attributes: readAttributes(subject.encoded, "refuse"),
-      notBefore,
-      notAfter,
-      signed,
-      signature,
-      algorithm,
-      key,
-    },
+    raw,
+    issuer: issuer.encoded,
+    subject: subject.encoded,
+    attributes: readAttributes(subject.encoded, "refuse"),
+    notBefore,
+    notAfter,
+    signed,
+    signature,
+    algorithm,
+    key,
     ...parseConstraints(extensions, version),
-    purposes:
-      extensions
-        .get(EXTENDED_KEY_USAGE)
-        ?.value.sequence("")
-        .reader.rest()
-        .map(({ content }) => parseOid(content)) ?? [],
+    purposes: readPurposes(extensions.get(EXTENDED_KEY_USAGE)),
     keyId: extensions.get(KEY_ID)?.value.octets() ?? Buffer.alloc(0),
     rawNames: extensions.get(ALTERNATIVE_NAMES)?.raw,
     unhandledExtensions: [...extensions]
@@ -121,7 +128,9 @@ interface DerExtension {
 
 function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerExtension> {
   const result = new Map<string, DerExtension>();
-  for (const { content } of field ? new DerReader(field.content).sequence("").reader.rest(TAG.sequence) : []) {
+  if (!field) return result;
+  const entries = new DerReader(field.content).sequence("").reader.rest(TAG.sequence);
+  for (const { content } of entries) {
     const reader = new DerReader(content);
     const type = reader.oid();
     if (result.has(type)) throw new DerError(`x509: certificate contains duplicate extension with OID "${type}"`);
@@ -132,10 +141,23 @@ function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerE
   return result;
 }
 
+function readPurposes(extendedKeyUsage: DerExtension | undefined): string[] {
+  if (!extendedKeyUsage) return [];
+  const oids = extendedKeyUsage.value.sequence("").reader.rest();
+  return oids.map(({ content }) => parseOid(content));
+}
+
+/** Whether a KeyUsage extension lets the key sign certificates. A key without any usage bits is unrestricted. */
+function allowsCertificateSigning(keyUsage: DerExtension | undefined): boolean {
+  if (!keyUsage) return true;
+  // The first byte of a bit string counts its padding bits, so the KeyUsage bits start at index 1.
+  const usageBytes = keyUsage.value.expect(TAG.bitString, false, "BitString").content.subarray(1);
+  return usageBytes.every((byte) => byte === 0) || (usageBytes[0] & CERT_SIGN) !== 0;
+}
+
 /**
- * Derives a certificate's signing permissions from its BasicConstraints and KeyUsage extensions. `version` is
- * zero-based, so 2 means X.509 version 3. Sources: parseBasicConstraintsExtension, parseKeyUsageExtension,
- * CheckSignatureFrom.
+ * Derives a certificate's signing permissions from its BasicConstraints and KeyUsage extensions. Sources:
+ * parseBasicConstraintsExtension, parseKeyUsageExtension, CheckSignatureFrom.
  */
 function parseConstraints(
   extensions: ReadonlyMap<string, DerExtension>,
@@ -147,9 +169,7 @@ function parseConstraints(
     constraints && !constraints.atEnd
       ? Number.parseInt(constraints.integer("int").toString("hex"), 16)
       : Number.POSITIVE_INFINITY;
-  // The first byte of a bit string counts its padding bits, so the KeyUsage bits start at index 1.
-  const usage = extensions.get(KEY_USAGE)?.value.expect(TAG.bitString, false, "BitString").content;
-  // A key without any usage bits is unrestricted.
-  const usageAllowsSigning = !usage?.subarray(1).some((byte) => byte !== 0) || ((usage[1] ?? 0) & CERT_SIGN) !== 0;
-  return { canSign: usageAllowsSigning && (isAuthority || (!constraints && version < 2)), isAuthority, maxPath };
+  const predatesConstraints = !constraints && version < VERSION_3;
+  const canSign = allowsCertificateSigning(extensions.get(KEY_USAGE)) && (isAuthority || predatesConstraints);
+  return { canSign, isAuthority, maxPath };
 }

@@ -16,6 +16,7 @@ interface ChainVerifyOptions {
   /** Intermediate certificates that the client sent. */
   readonly intermediates: readonly Certificate[];
   readonly authorities: readonly Certificate[];
+  /** The OID of the required extended key usage, such as CLIENT_AUTH. */
   readonly purpose: string;
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -33,6 +34,7 @@ export function verifyChain({
 }: ChainVerifyOptions): ChainVerifyResult {
   const leafError = validateChainCertificate(certificate, [], now);
   if (leafError) return { fault: leafError };
+
   const search = new ChainSearch(intermediates, authorities, now);
   const isLeaf = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
   // A certificate that is itself a trusted authority is a complete chain.
@@ -41,11 +43,10 @@ export function verifyChain({
     return {
       fault: search.exhausted ? SIGNATURE_LIMIT_MESSAGE : `x509: certificate signed by unknown authority${search.hint}`,
     };
-  const chain = chains.find((candidate) =>
-    candidate.every(
-      ({ purposes }) => purposes.length === 0 || purposes.includes(purpose) || purposes.includes(ANY_PURPOSE),
-    ),
-  );
+
+  const allowsPurpose = ({ purposes }: Certificate): boolean =>
+    purposes.length === 0 || purposes.includes(purpose) || purposes.includes(ANY_PURPOSE);
+  const chain = chains.find((candidate) => candidate.every(allowsPurpose));
   return chain ? { chain } : { fault: "x509: certificate specifies an incompatible key usage" };
 }
 
@@ -91,12 +92,9 @@ class ChainSearch {
   buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
     const findIssuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#tryIssuer(candidate, chain));
     const completeChains = findIssuers(this.authorities).map((authority) => [...chain, authority]);
-    return [
-      ...completeChains,
-      ...findIssuers(this.intermediates.filter((intermediate) => intermediate.isAuthority)).flatMap((intermediate) =>
-        this.buildChains([...chain, intermediate]),
-      ),
-    ];
+    const issuingIntermediates = findIssuers(this.intermediates.filter(({ isAuthority }) => isAuthority));
+    const longerChains = issuingIntermediates.flatMap((intermediate) => this.buildChains([...chain, intermediate]));
+    return [...completeChains, ...longerChains];
   }
 
   /** Whether `candidate` issued the chain's last certificate. Also counts the attempt, and records the first error. */

@@ -30,23 +30,22 @@ function readExtensionRequest(attribute: Buffer): Buffer | undefined {
   }
 }
 
+function readRequestedExtension({ content }: DerElement): { readonly type: string; readonly value: Buffer } {
+  const reader = new DerReader(content);
+  const type = reader.oid();
+  // Skip the extension's `critical` flag.
+  reader.optionalBoolean();
+  return { type, value: reader.octets() };
+}
+
 /** Extracts the subject alternative names from a CSR's attributes. Throws DerError. */
 export function readNames(attributes: readonly Buffer[]): AlternativeNames {
   const extensions = new Map<string, Buffer>();
   for (const attribute of attributes) {
     const requested = readExtensionRequest(attribute);
     if (!requested) continue;
-    const found = new DerReader(requested)
-      .sequence("")
-      .reader.rest(TAG.sequence)
-      .map(({ content }) => {
-        const reader = new DerReader(content);
-        const type = reader.oid();
-        // Skip the extension's `critical` flag.
-        reader.optionalBoolean();
-        return [type, reader.octets()] as const;
-      });
-    for (const [type, value] of found) {
+    const elements = new DerReader(requested).sequence("").reader.rest(TAG.sequence);
+    for (const { type, value } of elements.map(readRequestedExtension)) {
       if (extensions.has(type)) throw new DerError("x509: certificate request contains duplicate requested extensions");
       extensions.set(type, value);
     }
@@ -102,7 +101,7 @@ function parseUri(text: string): string {
   const parseError = (reason: string) => new DerError(`x509: cannot parse URI ${quote(text)}: ${reason}`);
   if ("error" in url) throw parseError(url.error);
   if (!DOMAIN.test(url.host)) throw parseError("invalid domain");
-  // Go prints the scheme in lower case
+  // Go prints the scheme in lower case, which is how `url.scheme` has it.
   return url.scheme + text.slice(url.scheme.length);
 }
 

@@ -41,6 +41,9 @@ export function parseKubernetesVersion(text: string): KubernetesVersion | undefi
 export const isOlderVersion = (a: KubernetesVersion, b: KubernetesVersion): boolean =>
   KUBERNETES_VERSIONS.indexOf(a) < KUBERNETES_VERSIONS.indexOf(b);
 
+/**
+ * Returns a gate's state in a version. Its history lists only changes, so the latest entry up to that version applies.
+ */
 export function getGateState(gate: FeatureGate, version: KubernetesVersion): GateState {
   const history: Partial<Record<KubernetesVersion, GateState>> = FEATURE_GATES[gate];
   for (let index = KUBERNETES_VERSIONS.indexOf(version); index >= 0; index--) {
@@ -63,9 +66,14 @@ export function collectGatedFields(isDisabled: (gate: FeatureGate, fields: Field
 
 function resolveFeatures(version: KubernetesVersion, overrides: GateOverrides): Features {
   const features: Partial<Record<Feature, boolean>> = {};
-  for (const gate of keysOf(FEATURE_GATES))
+  for (const gate of keysOf(FEATURE_GATES)) {
+    // The states "on", "locked on" and "unknown on" all enable the feature.
     features[gate] = overrides[gate] ?? getGateState(gate, version).endsWith("on");
-  for (const name of keysOf(UNGATED_FEATURES)) features[name] = !isOlderVersion(version, UNGATED_FEATURES[name]);
+  }
+  for (const name of keysOf(UNGATED_FEATURES)) {
+    const introducedIn = UNGATED_FEATURES[name];
+    features[name] = !isOlderVersion(version, introducedIn);
+  }
   return features as Features;
 }
 

@@ -47,7 +47,9 @@ function withoutDependents(release: Release, disabled: FieldNames, schema: KindS
   // that predates the rules keeps the policies, so that validation rejects them.
   const dropsPolicies = includesRestartRules(disabled) && !includesRestartRules(release.unknownFields);
   const dropsImageVolumes = disabled["io.k8s.api.core.v1.Volume"]?.includes("image");
-  const pod = (dropsPolicies || dropsImageVolumes) && findPodSpec(schema, object);
+  if (!dropsPolicies && !dropsImageVolumes) return object;
+
+  const pod = findPodSpec(schema, object);
   if (!pod) return object;
   const spec = dropsImageVolumes ? withoutImageVolumes(pod.spec) : pod.spec;
   return replaceFields(object, [pod.steps], dropsPolicies ? withoutRestartPolicies(spec) : spec);
@@ -60,7 +62,8 @@ function withoutDependents(release: Release, disabled: FieldNames, schema: KindS
 function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
   if (path.at(-1) !== "stopSignal") return path;
   const lifecyclePath = path.slice(0, -1);
-  return ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecyclePath, hook])) ? path : lifecyclePath;
+  const hasHook = ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecyclePath, hook]));
+  return hasHook ? path : lifecyclePath;
 }
 
 /** Matches `healthStatus` in a StatefulSet's claim templates. Upstream drops that field only from actual claims. */
@@ -78,13 +81,18 @@ const SOURCE_ORDER: Readonly<Record<string, FieldSteps | undefined>> = {
  * If it has several, these fields are dropped only from the first, so errors still print them for the others. Source:
  * dropDisabledAtomicWriteVolumeUserFields.
  */
-const isUserOfExtraSource = (object: ApiObject, path: FieldSteps): boolean =>
-  (path.at(-1) === "user" || path.at(-1) === "defaultUser") &&
-  path.some((step, index) => {
-    // The path continues `volumes, i, source` (or `sources, i, source`), so the source's name is at `index + 2`.
-    const firstSource = SOURCE_ORDER[step]?.find((source) => valueAt(object, [...path.slice(0, index + 2), source]));
-    return firstSource !== undefined && firstSource !== path[index + 2];
+function isUserOfExtraSource(object: ApiObject, path: FieldSteps): boolean {
+  if (path.at(-1) !== "user" && path.at(-1) !== "defaultUser") return false;
+  return path.some((step, index) => {
+    const sourceOrder = SOURCE_ORDER[step];
+    if (!sourceOrder) return false;
+    // The path continues with the item's index and then the source's name, as in `volumes, 0, secret`.
+    const sourceIndex = index + 2;
+    const itemPath = path.slice(0, sourceIndex);
+    const firstSource = sourceOrder.find((source) => valueAt(object, [...itemPath, source]));
+    return firstSource !== undefined && firstSource !== path[sourceIndex];
   });
+}
 
 /**
  * Returns the fields to drop. If the stored object already uses a field of a disabled gate, all fields of that gate are
@@ -118,12 +126,14 @@ const mayHaveFieldsToDrop = (release: Release, schema: KindSchema, object: ApiOb
  */
 export function dropDisabledFields(release: Release, { schema }: Kind, object: ApiObject, old?: ApiObject): boolean {
   if (!mayHaveFieldsToDrop(release, schema, object)) return false;
+
   const disabled = selectDisabledFields(release, schema, old);
   const pruned = withoutDependents(release, disabled, schema, withoutUnknownFields(release, schema, object));
   const paths = findFields(disabled, schema, pruned)
     .filter((path) => !isClaimTemplateHealth(path) && !isUserOfExtraSource(pruned, path))
     .map((path) => widenToLifecycle(pruned, path));
   const hadContent = paths.some((path) => !isEmptyCollection(valueAt(pruned, path)));
+
   const result = replaceFields(pruned, paths);
   if (result !== object) overwriteObject(object, result);
   return hadContent;

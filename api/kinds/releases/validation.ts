@@ -34,24 +34,20 @@ function serviceNameErrors({ release, kind, object, old }: ValidatedWrite): Fiel
   const { defaultBackend, rules = [] }: IngressSpec = object.spec ?? {};
   return [
     ...dns1035NameErrors("spec.defaultBackend.service.name", defaultBackend?.service?.name),
-    ...rules.flatMap(
-      ({ http }, i) =>
-        http?.paths?.flatMap(({ backend }, j) =>
-          dns1035NameErrors(`spec.rules[${i}].http.paths[${j}].backend.service.name`, backend?.service?.name),
-        ) ?? [],
+    ...rules.flatMap(({ http }, i) =>
+      (http?.paths ?? []).flatMap(({ backend }, j) =>
+        dns1035NameErrors(`spec.rules[${i}].http.paths[${j}].backend.service.name`, backend?.service?.name),
+      ),
     ),
   ];
 }
 
 /** Without PreferSameTrafficDistribution, a Service's only valid traffic distribution is PreferClose. */
 function trafficDistributionErrors({ release, kind, object }: ValidatedWrite): FieldError[] {
-  const value =
-    isKind(object, "Service", kind.kind) && !release.features.PreferSameTrafficDistribution
-      ? object.spec?.trafficDistribution
-      : undefined;
-  return value === undefined || value === "PreferClose"
-    ? []
-    : [notSupported("spec.trafficDistribution", value, ["PreferClose"])];
+  if (release.features.PreferSameTrafficDistribution || !isKind(object, "Service", kind.kind)) return [];
+  const value = object.spec?.trafficDistribution;
+  if (value === undefined || value === "PreferClose") return [];
+  return [notSupported("spec.trafficDistribution", value, ["PreferClose"])];
 }
 
 /** Rejects a container's restart policy or restart rule actions if the release does not support them. */
@@ -83,18 +79,15 @@ function restartRuleErrors({ release, kind, object }: ValidatedWrite): FieldErro
 
 /** Older versions reject changes to a suspended Job's pod resources. */
 function suspendedJobErrors({ release, kind, object, old }: ValidatedWrite): FieldError[] {
-  if (
-    !old ||
-    !isKind(object, "Job", kind.kind) ||
-    !isKind(old, "Job", kind.kind) ||
-    release.features.MutablePodResourcesForSuspendedJobs
-  )
-    return [];
+  if (release.features.MutablePodResourcesForSuspendedJobs) return [];
+  if (!old || !isKind(object, "Job", kind.kind) || !isKind(old, "Job", kind.kind)) return [];
+
   const resourcesOf = ({ spec }: Job): unknown =>
     [spec?.template?.spec?.containers, spec?.template?.spec?.initContainers].map((list?: Container[]) =>
       list?.map(({ resources }) => resources),
     );
   if (sameJson(resourcesOf(object), resourcesOf(old))) return [];
+
   // Validate as if the Job were not suspended, which makes its template immutable.
   const resumed: Job = { ...old, spec: { ...old.spec, suspend: false } };
   return kind.validateUpdate?.(object, resumed, release).filter(({ field }) => field.startsWith("spec.template")) ?? [];
@@ -106,6 +99,12 @@ const RULES = [serviceNameErrors, trafficDistributionErrors, restartRuleErrors, 
 const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an IPv4-mapped|have bits set beyond)/;
 /** Kinds whose addresses are validated strictly in every version. */
 const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
+
+/** Removes `fileKeyRef` from the choices that a message lists, for releases without EnvFiles. */
+const withoutFileKeyRefChoice = (error: FieldError): FieldError => ({
+  ...error,
+  message: error.message.replace(/, `secretKeyRef` or `fileKeyRef`$/, " or `secretKeyRef`"),
+});
 
 /** Adjusts the errors of the hand-written validation to `release`. */
 export function adjustErrors(
@@ -119,26 +118,19 @@ export function adjustErrors(
   if (!kind.schema.builtIn) return revised;
   if (release.features.ManifestBasedAdmissionControlConfig && !old && kind.group === "admissionregistration.k8s.io")
     revised.push(...validateStaticSuffix(object));
+
   const commonErrors = release.features.DeclarativeValidationEnforced
     ? withDeclarativeErrors(revised, kind.schema.name, object, old)
     : revised;
   const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
   if (commonErrors.length === 0) return releaseErrors;
+
   const allowsNonStandardIPs = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);
+  const isTolerated = ({ message }: FieldError): boolean => allowsNonStandardIPs && STRICT_ADDRESS.test(message);
   // A release-specific error replaces the other errors on the same field.
-  const kept = commonErrors.filter(
-    ({ field, message }) =>
-      !(allowsNonStandardIPs && STRICT_ADDRESS.test(message)) && !releaseErrors.some((error) => error.field === field),
-  );
-  // Without EnvFiles, messages must not list `fileKeyRef` as a choice.
-  if (release.features.EnvFiles) return [...releaseErrors, ...kept];
-  return [
-    ...releaseErrors,
-    ...kept.map((error) => ({
-      ...error,
-      message: error.message.replace(/, `secretKeyRef` or `fileKeyRef`$/, " or `secretKeyRef`"),
-    })),
-  ];
+  const isReplaced = ({ field }: FieldError): boolean => releaseErrors.some((error) => error.field === field);
+  const kept = commonErrors.filter((error) => !isTolerated(error) && !isReplaced(error));
+  return [...releaseErrors, ...(release.features.EnvFiles ? kept : kept.map(withoutFileKeyRefChoice))];
 }
 
 const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;
@@ -146,9 +138,8 @@ const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is 
 /** Adjusts the newest version's warnings to `release`. */
 export function adjustWarnings(release: Release, warnings: readonly string[]): readonly string[] {
   const emitted = warnings.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
-  return !release.features.StrictIPCIDRValidation
-    ? emitted.map((text) =>
-        text.replace(NON_STANDARD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"),
-      )
-    : emitted;
+  if (release.features.StrictIPCIDRValidation) return emitted;
+  return emitted.map((text) =>
+    text.replace(NON_STANDARD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"),
+  );
 }

@@ -40,16 +40,13 @@ export function defaultClaimSpec(spec: ResourceClaimSpec | undefined): void {
   }
 }
 
-/** Names of the requests, each with the names of its alternatives. */
+/** The names of the requests, each with the names of its alternatives: the subrequests in `firstAvailable`. */
 export type RequestNames = ReadonlyMap<string, ReadonlySet<string>>;
 
+const nameOf = (request: DeviceRequest | DeviceSubRequest): string => request.name ?? "";
+
 export const requestNamesOf = (claim: DeviceClaim | undefined): RequestNames =>
-  new Map(
-    (claim?.requests ?? []).map((request) => [
-      request.name ?? "",
-      new Set((request.firstAvailable ?? []).map((request) => request.name ?? "")),
-    ]),
-  );
+  new Map((claim?.requests ?? []).map((request) => [nameOf(request), new Set(request.firstAvailable?.map(nameOf))]));
 
 const UNKNOWN_REQUEST_MESSAGE =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
@@ -97,6 +94,11 @@ const validateExactRequest = (request: ExactDeviceRequest | DeviceSubRequest, pa
   ),
 ];
 
+const validateAlternative = (alternative: DeviceSubRequest, fieldPath: string): FieldError[] => [
+  ...validateLabelLike(alternative.name, `${fieldPath}.name`),
+  ...validateExactRequest(alternative, fieldPath),
+];
+
 const ONE_OF = "exactly one of `exactly` or `firstAvailable` is required";
 
 function validateRequest(request: DeviceRequest, path: string): FieldError[] {
@@ -104,24 +106,10 @@ function validateRequest(request: DeviceRequest, path: string): FieldError[] {
   const alternatives = request.firstAvailable ?? [];
   if (alternatives.length > 0 && request.exactly)
     errors.push(invalid(path, null, `${ONE_OF}, but multiple fields are set`));
-  else if (alternatives.length > 0) {
-    const validateAlternative = (alternative: DeviceSubRequest, fieldPath: string): FieldError[] => [
-      ...validateLabelLike(alternative.name, `${fieldPath}.name`),
-      ...validateExactRequest(alternative, fieldPath),
-    ];
-    errors.push(
-      ...validateSet(
-        alternatives,
-        MAX_ALTERNATIVES,
-        validateAlternative,
-        (request) => request.name ?? "",
-        `${path}.firstAvailable`,
-      ),
-    );
-  } else
-    errors.push(
-      ...(request.exactly ? validateExactRequest(request.exactly, `${path}.exactly`) : [required(path, ONE_OF)]),
-    );
+  else if (alternatives.length > 0)
+    errors.push(...validateSet(alternatives, MAX_ALTERNATIVES, validateAlternative, nameOf, `${path}.firstAvailable`));
+  else if (request.exactly) errors.push(...validateExactRequest(request.exactly, `${path}.exactly`));
+  else errors.push(required(path, ONE_OF));
   return errors;
 }
 
@@ -132,7 +120,7 @@ function validateConstraint(constraint: DeviceConstraint, path: string, names: R
     errors.push(...validateFullyQualifiedName(matchAttribute, `${path}.matchAttribute`));
   else if (typeof distinctAttribute === "string")
     errors.push(...validateFullyQualifiedName(distinctAttribute, `${path}.distinctAttribute`));
-  // The mistake in this message matches upstream.
+  // Neither field is set here. The message's "multiple fields are set" is upstream's mistake.
   else
     errors.push(
       required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'),
@@ -154,13 +142,7 @@ export function validateClaimSpec(spec: ResourceClaimSpec | undefined, path: str
   const fieldPath = `${path}.devices`;
   const names = requestNamesOf(claim);
   return [
-    ...validateSet(
-      claim.requests,
-      MAX_REQUESTS,
-      validateRequest,
-      (request) => request.name ?? "",
-      `${fieldPath}.requests`,
-    ),
+    ...validateSet(claim.requests, MAX_REQUESTS, validateRequest, nameOf, `${fieldPath}.requests`),
     ...validateSlice(
       claim.constraints,
       MAX_CONSTRAINTS,

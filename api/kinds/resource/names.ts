@@ -86,5 +86,6 @@ const UUID_FORM =
 export function validateUID(uid: string, path: string): FieldError[] {
   const formatError = uuidError(uid);
   if (formatError) return [invalid(path, uid, `error validating uid: ${formatError}`)];
-  return uid.length !== 36 || uid !== uid.toLowerCase() ? [invalid(path, uid, UUID_FORM)] : [];
+  const isNormalized = uid.length === 36 && uid === uid.toLowerCase();
+  return isNormalized ? [] : [invalid(path, uid, UUID_FORM)];
 }

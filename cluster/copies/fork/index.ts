@@ -15,7 +15,7 @@ import { reconcileApiEndpoints } from "../../components/bootstrap.js";
 import { startComponentsAndDns } from "../../components/start.js";
 import { listenControlGrpc } from "../../control/grpc-listener.js";
 import { createControlPlane } from "../../control-plane.js";
-import { createShutdownStack } from "../../shutdown-stack.js";
+import { createShutdownStack, type ShutdownStack } from "../../shutdown-stack.js";
 import { removeFolder } from "../../state/temporary/index.js";
 import { isSkipping, skippingClock } from "../../time/skipping/clock.js";
 import type { ControlPlane } from "../../types.js";
@@ -26,10 +26,12 @@ import type { ForkLease } from "./types.js";
 
 /** Whether the clock advances only manually, so that each fork needs a separate instance. */
 const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
+
 function forkClock(clock: Clock): Clock {
   if (isStoppedClock(clock)) return manualClock(clock.now());
   return isSkipping(clock) ? skippingClock(clock.now()) : clock;
 }
+
 /**
  * An untouched fork starts its components after this delay, so that timers and schedules still fire. Most test forks
  * stop sooner.
@@ -44,6 +46,41 @@ export interface Fork {
   server(): Promise<Server>;
 }
 
+/** Copies the origin's store and pod files. Both are copied synchronously, so that they are consistent. */
+function copyState(origin: ControlPlane, shutdown: ShutdownStack): Pick<ControlPlane, "store" | "folder"> {
+  const store = origin.store.fork();
+  shutdown.add(() => store.close());
+  origin.pods?.flush();
+  const folder = copyPodDataToTemp(origin.folder);
+  shutdown.add(() => removeFolder(folder));
+  return { store, folder };
+}
+
+/** Starts a fork's components once its API port is open. A failure is recorded in `plane.halted`, and not thrown. */
+async function startForkComponents(plane: ControlPlane, listening: Promise<{ readonly port: number }>): Promise<void> {
+  const { store, clock, context, shutdown } = plane;
+  const { log, options } = plane.config;
+  // Mark the fork as busy, so that callers who wait for it to be idle also wait for the components to start.
+  context.activity.begin();
+  try {
+    const { port } = await listening;
+    const compaction = startCompaction(store, {
+      clock,
+      onError: (error) => log.error({ error: String(error) }, "compaction failed"),
+    });
+    shutdown.add(() => compaction.stop());
+    const { server, client } = plane;
+    await Promise.all([server.start({ bootstrap: false }), reconcileApiEndpoints(client, { apiPort: port })]);
+    // Unless DNS is turned off, port 0 lets the system choose a free port.
+    await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
+  } catch (error) {
+    plane.halted = error as Error;
+    log.error({ error: String(error) }, "part of a fork failed to start");
+  } finally {
+    context.activity.end();
+  }
+}
+
 /**
  * Forks a running cluster. `forkLease` is set for a fork created over HTTP or gRPC. Throws if the origin has stopped,
  * or stops meanwhile.
@@ -52,18 +89,11 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   const { config, childForks, createControlRoutes } = origin;
   while (origin.pendingRestore) await origin.pendingRestore;
   if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
+
   const shutdown = createShutdownStack();
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
-  const stop = (): Promise<void> => (stopping ??= shutDownFork());
-  // a fork that is stopping must not start its components
-  const ensureStarted = (): Promise<void> => (starting ??= stopping ? Promise.resolve() : startForkComponents());
-  // copy the store and the files synchronously, so that the copies are consistent
-  const store = origin.store.fork();
-  shutdown.add(() => store.close());
-  origin.pods?.flush();
-  const folder = copyPodDataToTemp(origin.folder);
-  shutdown.add(() => removeFolder(folder));
+  const { store, folder } = copyState(origin, shutdown);
   const clock = forkClock(origin.clock);
   let url = "";
   const audit =
@@ -80,6 +110,8 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   );
   childForks.add(stop);
   shutdown.add(() => childForks.delete(stop));
+
+  // The components start at the first write, or when the timer fires.
   const firstWriteWatcher = store.watch({ prefix: "", after: store.revision, onEvents: () => void ensureStarted() });
   const listening = listenForFork(plane, shutdown).then(async (listener) => {
     url = adminConnection(config, listener.port).server;
@@ -88,34 +120,27 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   });
   const autoStartTimer = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(ensureStarted, AUTO_START_MS);
 
-  async function startForkComponents(): Promise<void> {
-    const { clock, context } = plane;
-    const { log, options } = config;
+  function cancelAutoStart(): void {
     firstWriteWatcher.stop();
     systemClock.clearTimeout(autoStartTimer);
-    // Mark the fork as busy, so that callers who wait for it to be idle also wait for the components to start.
-    context.activity.begin();
-    try {
-      const { port } = await listening;
-      const compaction = startCompaction(store, {
-        clock,
-        onError: (error) => log.error({ error: String(error) }, "compaction failed"),
-      });
-      shutdown.add(() => compaction.stop());
-      const { server, client } = plane;
-      await Promise.all([server.start({ bootstrap: false }), reconcileApiEndpoints(client, { apiPort: port })]);
-      await startComponentsAndDns(plane, options.dnsPort === false ? false : 0, shutdown);
-    } catch (error) {
-      plane.halted = error as Error;
-      log.error({ error: String(error) }, "part of a fork failed to start");
-    } finally {
-      context.activity.end();
-    }
+  }
+
+  function ensureStarted(): Promise<void> {
+    if (starting) return starting;
+    // A fork that is stopping must not start its components.
+    if (stopping) return Promise.resolve();
+    cancelAutoStart();
+    starting = startForkComponents(plane, listening);
+    return starting;
+  }
+
+  function stop(): Promise<void> {
+    stopping ??= shutDownFork();
+    return stopping;
   }
 
   async function shutDownFork(): Promise<void> {
-    firstWriteWatcher.stop();
-    systemClock.clearTimeout(autoStartTimer);
+    cancelAutoStart();
     await plane.childForks.stopAll();
     await listening.catch(() => {});
     await starting;

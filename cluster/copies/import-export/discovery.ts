@@ -32,8 +32,10 @@ const groupVersionPath = (apiVersion: string): string =>
   apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
 
 /** Returns the path of a resource's objects in one namespace, or in all with "". */
-export const collectionPath = ({ apiVersion, name }: ResourceDescription, namespace = ""): string =>
-  `${groupVersionPath(apiVersion)}${namespace && `/namespaces/${encodeURIComponent(namespace)}`}/${name}`;
+export function collectionPath({ apiVersion, name }: ResourceDescription, namespace = ""): string {
+  const namespacePath = namespace ? `/namespaces/${encodeURIComponent(namespace)}` : "";
+  return `${groupVersionPath(apiVersion)}${namespacePath}/${name}`;
+}
 
 /** Fetches the resources of one group version, excluding subresources. */
 export async function discoverResources(
@@ -50,6 +52,28 @@ export async function discoverResources(
 }
 
 /**
+ * Lists a group's resources, each in the first of `versions` that has it. Versions that cannot be read are added to
+ * `unread`.
+ */
+async function discoverGroup(
+  client: JsonApiClient,
+  versions: readonly string[],
+  unread: ReadFailure[],
+): Promise<ResourceDescription[]> {
+  const resourcesByName = new Map<string, ResourceDescription>();
+  for (const version of versions) {
+    const resources = await discoverResources(client, version).catch((error: Error) => {
+      unread.push({ what: version, why: error.message });
+      return [];
+    });
+    for (const resource of resources) {
+      if (!resourcesByName.has(resource.name)) resourcesByName.set(resource.name, resource);
+    }
+  }
+  return [...resourcesByName.values()];
+}
+
+/**
  * Lists the server's resources in discovery order, each in its preferred version. `unread` lists the group versions
  * that could not be read, for example because their API server is down.
  */
@@ -58,20 +82,10 @@ export async function discoverPreferredResources(
 ): Promise<{ readonly resources: readonly ResourceDescription[]; readonly unread: readonly ReadFailure[] }> {
   const { groups } = await client.get("/apis");
   const unread: ReadFailure[] = [];
+  const coreVersions = ["v1"];
+  const versionsByGroup: string[][] = [coreVersions, ...groups.map(groupVersions)];
   const resourcesByGroup = await Promise.all(
-    [["v1"], ...groups.map(groupVersions)].map(async (versions: readonly string[]) => {
-      const resourcesByName = new Map<string, ResourceDescription>();
-      for (const version of versions) {
-        const resources = await discoverResources(client, version).catch((error: Error) => {
-          unread.push({ what: version, why: error.message });
-          return [];
-        });
-        // a resource that is missing in the preferred version is taken from another one
-        for (const resource of resources)
-          if (!resourcesByName.has(resource.name)) resourcesByName.set(resource.name, resource);
-      }
-      return [...resourcesByName.values()];
-    }),
+    versionsByGroup.map((versions) => discoverGroup(client, versions, unread)),
   );
   return { resources: resourcesByGroup.flat(), unread };
 }
@@ -93,14 +107,15 @@ export async function listAllObjects(
   const objects: ApiDocument[] = [];
   let continueToken = "";
   do {
-    const page = await client
-      .get(`${path}?limit=${PAGE_SIZE}${continueToken && `&continue=${encodeURIComponent(continueToken)}`}`)
-      .catch((error) => {
-        // the continue token has expired, so all objects are read in one request, as in client-go's pager
-        if (continueToken && error.code === 410) return undefined;
-        throw error;
-      });
+    const continueParameter = continueToken ? `&continue=${encodeURIComponent(continueToken)}` : "";
+    const page = await client.get(`${path}?limit=${PAGE_SIZE}${continueParameter}`).catch((error) => {
+      const hasTokenExpired = continueToken && error.code === 410;
+      if (hasTokenExpired) return undefined;
+      throw error;
+    });
+    // If the continue token has expired, read all objects in one request, as client-go's pager does.
     if (!page) return (await client.get(path)).items.map((item: ApiDocument) => withTypeMeta(item, resource));
+
     objects.push(...(page.items ?? []).map((item: ApiDocument) => withTypeMeta(item, resource)));
     continueToken = page.metadata?.continue ?? "";
   } while (continueToken);

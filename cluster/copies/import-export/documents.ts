@@ -10,7 +10,7 @@ import { readTextFile } from "../../options/text-file.js";
 
 export interface SourceDocument {
   readonly text: string;
-  /** The number of its first line in the file, counted from 1. */
+  /** The number of the document's first line in the file, counted from 1. */
   readonly line: number;
 }
 
@@ -27,10 +27,11 @@ const NO_CONTENT = /^\s*(?:#|$)|^%/;
  * block scalar.
  */
 export function splitDocuments(text: string): SourceDocument[] {
+  const rawLines = text.replace(/\r\n?/g, "\n").replace(/\n$/, "").split("\n");
   const documents: { lines: string[]; line: number }[] = [];
   // The lines of the current document. Undefined until its first line with content.
   let lines: string[] | undefined;
-  for (const [i, rawLine] of text.replace(/\r\n?/g, "\n").replace(/\n$/, "").split("\n").entries()) {
+  for (const [i, rawLine] of rawLines.entries()) {
     const isMarker = MARKER.test(rawLine);
     if (isMarker) lines = undefined;
     const line = isMarker ? rawLine.slice("---".length).trimStart() : rawLine;
@@ -53,6 +54,7 @@ const TOKEN = /[{}]|"[^"\\]*(?:\\.[^"\\]*)*"?|(?<=[\s,[{'])'[^']*'|(?<=\s)#.*/g;
 function splitJsonStream(document: SourceDocument): SourceDocument[] {
   const { text } = document;
   if (!/^\s*\{/.test(text)) return [document];
+
   const objects: SourceDocument[] = [];
   const gapBeforeObject = /\s*(?=\{)/y;
   let { line } = document;
@@ -63,6 +65,7 @@ function splitJsonStream(document: SourceDocument): SourceDocument[] {
     if (token !== "}") continue;
     depth--;
     if (depth > 0) continue;
+
     // A top-level object ends here. Split only if another one follows.
     gapBeforeObject.lastIndex = index + 1;
     if (!gapBeforeObject.test(text)) break;

@@ -35,15 +35,17 @@ const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
   "storage.k8s.io/VolumeAttachment",
 ]);
 
+function isSystemConfigMap({ metadata: { name = "", namespace }, data }: ConfigMap): boolean {
+  if (name === "kube-root-ca.crt") return true;
+  if (namespace !== "kube-system") return false;
+  // A Corefile that the user has changed is exported.
+  if (name === "coredns") return data?.Corefile === defaultCorefile(DEFAULT_COREFILE);
+  return ["extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"].includes(name);
+}
+
 /** Predicates that recognize the objects that every cluster has. The key is `group/Kind`, and the core group is "". */
 const SYSTEM_OBJECTS: Readonly<Record<string, KindHook<[object: ApiObject], boolean>>> = {
-  "/ConfigMap": ({ metadata: { name, namespace }, data }: ConfigMap) =>
-    name === "kube-root-ca.crt" ||
-    (namespace === "kube-system" &&
-      (["extension-apiserver-authentication", "kube-apiserver-legacy-service-account-token-tracking"].includes(
-        name ?? "",
-      ) ||
-        (name === "coredns" && data?.Corefile === defaultCorefile(DEFAULT_COREFILE)))),
+  "/ConfigMap": isSystemConfigMap,
   "/Service": ({ metadata: { name, namespace } }) =>
     ["default/kubernetes", "kube-system/kube-dns"].includes(`${namespace}/${name}`),
   "apiregistration.k8s.io/APIService": ({ metadata, spec }: APIService) =>
@@ -105,20 +107,23 @@ export const isTransientKind = ({ apiVersion, kind }: Pick<ApiObject, "apiVersio
 /** Whether to skip an object because a new cluster would already have it or would regenerate it. */
 export function isExcludedFromExport(object: ConventionalObject, lookup: ClusterLookup): boolean {
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
+  const isFinishedPod = key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase ?? "");
   return (
     isTransientKind(object) ||
     SYSTEM_OBJECTS[key]?.(object) === true ||
     isBootstrapPolicy(object) ||
     isAddon(object) ||
     isControllerGenerated(object, lookup) ||
-    // pods that have finished
-    (key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase ?? ""))
+    isFinishedPod
   );
 }
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
-/** Whether the object is an unmodified system namespace or default ServiceAccount. */
+/**
+ * Whether the object is an unmodified system namespace or default ServiceAccount. It must already be stripped by
+ * `toPortable`.
+ */
 export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: ApiObject): boolean {
   const { name = "", namespace: _, ...otherMetadata } = metadata;
   const isDefault =

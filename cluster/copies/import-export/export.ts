@@ -42,55 +42,68 @@ export async function exportTo(
   const { resources, unread } = await discoverPreferredResources(client);
   const exportable = resources.filter((resource) => shouldExport(resource, options));
   const readFailures = [...unread];
-  const objectsByResource = await Promise.all(
-    exportable.map(async (resource): Promise<[ResourceDescription, ApiObject[]]> => {
-      const namespacesToList = resource.namespaced && options.namespaces ? options.namespaces : [""];
-      try {
-        return [
-          resource,
-          (await Promise.all(namespacesToList.map((namespace) => listAllObjects(client, resource, namespace)))).flat(),
-        ];
-      } catch (error) {
-        // Any other error means that the server is unreachable, so abort the whole export.
-        if (!(error instanceof ApiResponseError)) throw error;
-        readFailures.push({ what: qualifiedResourceName(resource), why: error.message });
-        return [resource, []];
-      }
-    }),
+  const listings = await Promise.all(
+    exportable.map((resource) => listForExport(client, resource, options, readFailures)),
   );
-  const lookup = createClusterLookup(objectsByResource.flatMap(([, objects]) => objects));
+
+  const syncResult = await syncExportFolder(folder, renderFiles(listings, options), {
+    // Keep the old files of resources that could not be read.
+    stays: (relativePath) => readFailures.some(({ what }) => fileBelongsTo(what, relativePath)),
+    isSecret: (relativePath) => fileBelongsTo("secrets", relativePath),
+  });
+  return { ...syncResult, unread: readFailures };
+}
+
+interface ExportListing {
+  readonly resource: ResourceDescription;
+  readonly objects: readonly ApiObject[];
+}
+
+/** Lists a resource's objects. If the server responds with an error, adds it to `readFailures` and lists nothing. */
+async function listForExport(
+  client: JsonApiClient,
+  resource: ResourceDescription,
+  options: ExportOptions,
+  readFailures: ReadFailure[],
+): Promise<ExportListing> {
+  // The namespace "" stands for the whole cluster.
+  const namespacesToList = resource.namespaced && options.namespaces ? options.namespaces : [""];
+  try {
+    const lists = await Promise.all(namespacesToList.map((namespace) => listAllObjects(client, resource, namespace)));
+    return { resource, objects: lists.flat() };
+  } catch (error) {
+    // An error without a response means that the server is unreachable, so abort the whole export.
+    if (!(error instanceof ApiResponseError)) throw error;
+    readFailures.push({ what: qualifiedResourceName(resource), why: error.message });
+    return { resource, objects: [] };
+  }
+}
+
+/** Returns the YAML text of each exported object, by relative file path. */
+function renderFiles(listings: readonly ExportListing[], { all }: ExportOptions): Map<string, string> {
+  const lookup = createClusterLookup(listings.flatMap(({ objects }) => objects));
   const files = new Map<string, string>();
-  for (const [resource, objects] of objectsByResource) {
+  for (const { resource, objects } of listings) {
     for (const object of objects) {
-      // objects that are being deleted are left out
-      if (object.metadata.deletionTimestamp || (!options.all && isExcludedFromExport(object, lookup))) continue;
+      if (object.metadata.deletionTimestamp) continue;
+      if (!all && isExcludedFromExport(object, lookup)) continue;
       const portable = toPortable(object, lookup.exists);
-      if (options.all || !isEmptyDefaultObject(portable))
-        files.set(exportFilePath(resource, portable), jsonToYaml(stringifyLossless(portable)));
+      if (!all && isEmptyDefaultObject(portable)) continue;
+      files.set(exportFilePath(resource, portable), jsonToYaml(stringifyLossless(portable)));
     }
   }
-  const shouldKeep = (relativePath: string): boolean =>
-    readFailures.some(({ what }) => fileBelongsTo(what, relativePath));
-  return {
-    ...(await syncExportFolder(folder, files, {
-      stays: shouldKeep,
-      isSecret: (relativePath) => fileBelongsTo("secrets", relativePath),
-    })),
-    unread: readFailures,
-  };
+  return files;
 }
 
 /**
- * Whether an exported file belongs to the given resource or group version. Used to keep the files of resources that
- * could not be read.
+ * Whether an exported file belongs to a resource, such as `statefulsets.apps`, or a group version, such as `apps/v1`.
  */
 function fileBelongsTo(resourceOrGroupVersion: string, relativePath: string): boolean {
   // The path is `NAMESPACE/RESOURCE/NAME.yaml`.
   const [, resource] = relativePath.split("/");
-  return (
-    resource === resourceOrGroupVersion ||
-    (resourceOrGroupVersion.includes("/") && resource.endsWith(`.${groupOf(resourceOrGroupVersion)}`))
-  );
+  if (resource === resourceOrGroupVersion) return true;
+  const isGroupVersion = resourceOrGroupVersion.includes("/");
+  return isGroupVersion && resource.endsWith(`.${groupOf(resourceOrGroupVersion)}`);
 }
 
 /**

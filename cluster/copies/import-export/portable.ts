@@ -95,63 +95,64 @@ const SYSTEM_LABELS: Readonly<Record<string, readonly string[]>> = {
   "/Pod": [REGION, ZONE],
 };
 
-/** Removes the fields outside of metadata that the server and its controllers set, by kind. */
-const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, exists: (uid: string) => boolean], void>>> =
-  {
-    "/Namespace": (object) => {
-      delete object.spec;
-    },
-    "/Node": ({ spec }: Node) => {
-      // Drop the taints that reflect the node's state, because the node controller sets them again.
-      const taints = (spec.taints ?? []).filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
-      if (taints.length > 0) spec.taints = taints;
-      else delete spec.taints;
-    },
-    "/PersistentVolume": ({ spec }: PersistentVolume, exists) => {
-      // Drop the UID of an existing claim, which gets a new UID on import and binds by name. Keep the UID of a deleted
-      // claim, so that no other claim takes the volume.
-      const claim = spec.claimRef;
-      if (claim && exists(claim.uid ?? ""))
-        spec.claimRef = {
-          apiVersion: claim.apiVersion,
-          kind: claim.kind,
-          namespace: claim.namespace,
-          name: claim.name,
-        };
-      else if (claim) delete claim.resourceVersion;
-    },
-    "/Pod": ({ spec }: Pod) => {
-      delete spec.nodeName;
-      const isTokenVolume = ({ name }: { name: string }): boolean => /^kube-api-access-[a-z0-9]{5}$/.test(name);
-      filterList(spec, "volumes", (volume) => !isTokenVolume(volume));
-      for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])])
-        filterList(container, "volumeMounts", (mount) => !isTokenVolume(mount));
-      delete spec.ephemeralContainers;
-    },
-    "/Secret": (object: Secret) => {
-      // the token belongs to the old cluster, and a controller makes a new one
-      if (object.type === "kubernetes.io/service-account-token") delete object.data;
-    },
-    "/Service": ({ spec }: Service) => {
-      if (spec.clusterIP === "None") return;
-      delete spec.clusterIP;
-      delete spec.clusterIPs;
-    },
-    "/ServiceAccount": (object: ServiceAccount) => {
-      delete object.secrets;
-    },
-    "apps/StatefulSet": ({ spec }: StatefulSet) => {
-      for (const claim of spec.volumeClaimTemplates ?? []) delete claim.status;
-    },
-    "batch/Job": ({ spec }: Job) => {
-      if (spec.manualSelector) return;
-      delete spec.selector;
-      const { metadata } = spec.template;
-      if (metadata?.labels)
-        spec.template.metadata = omitEmpty({ ...metadata, labels: omitKeys(metadata.labels, JOB_LABELS) });
-    },
-  };
+type PortableSanitizer = KindHook<[object: SpecAndStatus, exists: (uid: string) => boolean], void>;
 
+/** Matches the name of the volume that admission adds for a pod's service account token. */
+const TOKEN_VOLUME_NAME = /^kube-api-access-[a-z0-9]{5}$/;
+
+/** Removes the fields outside of metadata that the server and its controllers set, by kind. */
+const SANITIZERS: Readonly<Record<string, PortableSanitizer>> = {
+  "/Namespace": (object) => {
+    delete object.spec;
+  },
+  "/Node": ({ spec }: Node) => {
+    // Drop the taints that reflect the node's state, because the node controller sets them again.
+    const taints = (spec.taints ?? []).filter(({ key }) => !key.startsWith("node.kubernetes.io/"));
+    if (taints.length > 0) spec.taints = taints;
+    else delete spec.taints;
+  },
+  "/PersistentVolume": ({ spec }: PersistentVolume, exists) => {
+    // Drop the UID of an existing claim, which gets a new UID on import and binds by name. Keep the UID of a deleted
+    // claim, so that no other claim takes the volume.
+    const claim = spec.claimRef;
+    if (!claim) return;
+    const { apiVersion, kind, namespace, name } = claim;
+    if (exists(claim.uid ?? "")) spec.claimRef = { apiVersion, kind, namespace, name };
+    else delete claim.resourceVersion;
+  },
+  "/Pod": ({ spec }: Pod) => {
+    delete spec.nodeName;
+    const isTokenVolume = ({ name }: { name: string }): boolean => TOKEN_VOLUME_NAME.test(name);
+    filterList(spec, "volumes", (volume) => !isTokenVolume(volume));
+    for (const container of [...(spec.initContainers ?? []), ...(spec.containers ?? [])])
+      filterList(container, "volumeMounts", (mount) => !isTokenVolume(mount));
+    delete spec.ephemeralContainers;
+  },
+  "/Secret": (object: Secret) => {
+    // The token belongs to the old cluster. A controller in the new cluster issues another one.
+    if (object.type === "kubernetes.io/service-account-token") delete object.data;
+  },
+  "/Service": ({ spec }: Service) => {
+    if (spec.clusterIP === "None") return;
+    delete spec.clusterIP;
+    delete spec.clusterIPs;
+  },
+  "/ServiceAccount": (object: ServiceAccount) => {
+    delete object.secrets;
+  },
+  "apps/StatefulSet": ({ spec }: StatefulSet) => {
+    for (const claim of spec.volumeClaimTemplates ?? []) delete claim.status;
+  },
+  "batch/Job": ({ spec }: Job) => {
+    if (spec.manualSelector) return;
+    delete spec.selector;
+    const { metadata } = spec.template;
+    if (metadata?.labels)
+      spec.template.metadata = omitEmpty({ ...metadata, labels: omitKeys(metadata.labels, JOB_LABELS) });
+  },
+};
+
+/** Filters a list field of an object, and deletes the field if no item remains. */
 function filterList<Field extends string>(
   object: Partial<Record<NoInfer<Field>, { name: string }[]>>,
   list: Field,

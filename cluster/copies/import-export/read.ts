@@ -28,10 +28,12 @@ async function listManifestFiles(inputPath: string, ancestors: ReadonlySet<strin
   // Guard against symlink cycles.
   const real = await realpath(inputPath);
   if (ancestors.has(real)) return [];
+
   const entries = (await readdir(inputPath)).filter((name) => !name.startsWith(".")).sort();
   for (const [name, advice] of Object.entries(GENERATOR_FILES)) {
     if (entries.includes(name)) throw new Error(`${path.join(inputPath, name)}: this folder is ${advice(inputPath)}`);
   }
+
   const found: string[] = [];
   for (const name of entries) {
     const entry = path.join(inputPath, name);
@@ -61,17 +63,18 @@ const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> =
  * order mark and any line endings. Each object needs apiVersion, kind and metadata. Errors include the source location.
  */
 export async function readObjects(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
-  const text = (typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source)).replace(
-    /\r\n?/g,
-    "\n",
-  );
+  const decoded = typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source);
+  const text = decoded.replace(/\r\n?/g, "\n");
+
   const documents = splitDocuments(text);
   const found: ManifestObject[] = [];
   for (const document of documents) {
     const location = documents.length > 1 ? `${source}, line ${document.line}` : source;
     const value = await parseManifest(document, source);
-    if (value !== null) for (const object of extractObjects(value, location)) found.push({ object, source: location });
+    if (value === null) continue;
+    for (const object of extractObjects(value, location)) found.push({ object, source: location });
   }
+
   if (found.some(({ object }) => isTemplate(object)))
     throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE_MESSAGE}`);
   return found;
@@ -81,12 +84,12 @@ const TEMPLATE_MESSAGE = "this is a template: it contains {{ … }}. Render it f
 
 const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
   parseDocument(document, source).catch((error: Error) => {
-    // If a document with `{{` fails to parse, report it as an unrendered template. A LinesError is about duplicate
-    // keys, and is passed on unchanged.
-    const templateLineNumber = error instanceof LinesError ? undefined : templateLine(document.text);
-    throw templateLineNumber === undefined
-      ? error
-      : new Error(`${source}, line ${document.line + templateLineNumber - 1}: ${TEMPLATE_MESSAGE}`);
+    // A LinesError is about duplicate keys, and is passed on unchanged.
+    if (error instanceof LinesError) throw error;
+    // If a document with `{{` fails to parse, report it as an unrendered template.
+    const templateLineNumber = templateLine(document.text);
+    if (templateLineNumber === undefined) throw error;
+    throw new Error(`${source}, line ${document.line + templateLineNumber - 1}: ${TEMPLATE_MESSAGE}`);
   });
 
 type ManifestFields = Readonly<Record<string, unknown>>;
@@ -97,13 +100,11 @@ function extractObjects(value: unknown, source: string): ApiObject[] {
   if (Array.isArray(value)) return value.flatMap((item) => extractObjects(item, source));
   if (!isFields(value)) throw new Error(`${source}: not a Kubernetes object`);
   const { apiVersion, kind, items, metadata } = value;
-  const missing = [
-    typeof apiVersion === "string" && apiVersion ? "" : "apiVersion",
-    typeof kind === "string" && kind ? "" : "kind",
-  ].filter(Boolean);
+  const missing = ["apiVersion", "kind"].filter((field) => typeof value[field] !== "string" || value[field] === "");
   if (missing.length > 0) throw new Error(`${source}: not a Kubernetes object: it has no ${missing.join(" and no ")}`);
+
   if (Array.isArray(items) && String(kind).endsWith("List")) {
-    // the items of a list such as ConfigMapList may lack apiVersion and kind
+    // The items of a list such as ConfigMapList may lack apiVersion and kind.
     const typeMeta = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };
     return items.flatMap((item) => extractObjects(isFields(item) ? { ...typeMeta, ...item } : item, source));
   }

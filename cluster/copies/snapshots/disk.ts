@@ -15,6 +15,35 @@ import type { SnapshotRepository, SnapshotSummary, SnapshotsFolder } from "./typ
 /** The name prefix of incomplete snapshot folders. A valid snapshot name cannot start with it. */
 const PARTIAL_PREFIX = ".partial-";
 
+const listFolderNames = (folder: string): Promise<string[]> =>
+  readdir(folder).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === "ENOENT") return [];
+    throw error;
+  });
+
+/** Reads a snapshot's summary, or returns undefined if the entry `name` in the folder is not a snapshot. */
+async function readSummary(folder: string, name: string): Promise<SnapshotSummary | undefined> {
+  const text = await readFile(path.join(folder, name, "snapshot.json"), "utf8").catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
+      throw error;
+    },
+  );
+  return text === undefined ? undefined : { ...JSON.parse(text), name };
+}
+
+/** Removes the incomplete snapshots that a killed process has left. */
+async function removePartialFolders(folder: string): Promise<void> {
+  const partialNames = (await listFolderNames(folder)).filter((name) => name.startsWith(PARTIAL_PREFIX));
+  await Promise.all(partialNames.map((name) => rm(path.join(folder, name), { recursive: true })));
+}
+
+async function flushToDisk(file: string): Promise<void> {
+  // Windows flushes only files that are open for writing.
+  const handle = await open(file, "r+");
+  await syncFile(handle).finally(() => handle.close());
+}
+
 /**
  * Stores snapshots in the state folder. Each is a folder with `store.db`, the pods' files and `snapshot.json`. A folder
  * is written and deleted under a temporary name, so an incomplete snapshot is never visible. Earlier versions of
@@ -23,58 +52,35 @@ const PARTIAL_PREFIX = ".partial-";
 export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
   assertFolderOwned(store);
   const snapshotFolder = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
-  const listFolderNames = async (): Promise<string[]> =>
-    readdir(folder).catch((error: NodeJS.ErrnoException) => {
-      if (error.code === "ENOENT") return [];
-      throw error;
-    });
-  /** Reads a snapshot's summary, or returns undefined if the folder is not a snapshot. */
-  const readSummary = async (name: string): Promise<SnapshotSummary | undefined> => {
-    const text = await readFile(path.join(snapshotFolder({ name }), "snapshot.json"), "utf8").catch(
-      (error: NodeJS.ErrnoException) => {
-        if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
-        throw error;
-      },
-    );
-    return text === undefined ? undefined : { ...JSON.parse(text), name };
-  };
   const createPartialFolder = (): string => {
     assertFolderOwned(store);
     mkdirSync(folder, { recursive: true });
     return mkdtempSync(path.join(folder, PARTIAL_PREFIX));
   };
-  // remove partial folders left by a killed process
-  const cleanup = listFolderNames()
-    .then((entries) =>
-      Promise.all(
-        entries
-          .filter((name) => name.startsWith(PARTIAL_PREFIX))
-          .map((name) => rm(path.join(folder, name), { recursive: true })),
-      ),
-    )
-    .catch((error) => plane.config.log.warn({ error: String(error) }, "failed to remove a snapshot's leftover files"));
+  const cleanup = removePartialFolders(folder).catch((error) =>
+    plane.config.log.warn({ error: String(error) }, "failed to remove a snapshot's leftover files"),
+  );
 
   return {
     async list() {
       await cleanup;
       assertFolderOwned(store);
-      const found = await Promise.all(
-        (await listFolderNames()).filter((name) => !name.startsWith(".")).map(readSummary),
-      );
+      const names = (await listFolderNames(folder)).filter((name) => !name.startsWith("."));
+      const found = await Promise.all(names.map((name) => readSummary(folder, name)));
       return found.flatMap((summary) => summary ?? []);
     },
     async put(summary) {
       const partialFolder = createPartialFolder();
       try {
-        // copy the store and the files synchronously, so that they are consistent
+        // Copy the store and the files synchronously, so that they are consistent.
         store.copyTo(path.join(partialFolder, "store.db"));
         plane.pods?.flush();
         copyPodData(plane.folder, partialFolder);
+
         const { revision, created } = summary;
         await writeFileAtomic(path.join(partialFolder, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);
-        // Windows flushes only files that are open for writing
-        const copy = await open(path.join(partialFolder, "store.db"), "r+");
-        await syncFile(copy).finally(() => copy.close());
+        await flushToDisk(path.join(partialFolder, "store.db"));
+
         await rename(partialFolder, snapshotFolder(summary));
         await syncFolder(folder);
       } catch (error) {
@@ -85,7 +91,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     async open(summary) {
       const diskStore = openStore({ file: path.join(snapshotFolder(summary), "store.db") });
       try {
-        // a missing or truncated file opens as an empty store, and restoring that would delete every object
+        // A missing or truncated file opens as an empty store, and restoring that would delete every object.
         if (diskStore.count("") === 0)
           throw bareError(`the snapshot in ${snapshotFolder(summary)} is damaged: its store.db is missing or empty`);
         const snapshotStore = diskStore.fork();
@@ -114,6 +120,8 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
  */
 export function readStoredKinds(store: Store) {
   const kinds = new KindCatalogue(undefined, getRelease(NEWEST_VERSION));
-  serveDefinitions(store, kinds, () => () => Promise.reject(new Error("a snapshot converts nothing"))).stop();
+  const createConverter = () => () => Promise.reject(new Error("a snapshot converts nothing"));
+  // Starting registers the stored CRDs in `kinds`. A snapshot never changes, so stop at once.
+  serveDefinitions(store, kinds, createConverter).stop();
   return kinds.stored;
 }

@@ -3,8 +3,8 @@
  * both new.
  *
  * 1. The new files are copied to `.restore-ID/new`. Nothing has changed yet.
- * 2. Renames move the cluster's entries in these folders to `.restore-ID/old`. The new ones are listed in
- *    `.restore-ID/added.json`, and moved into place. Entries that are not the cluster's stay where they are.
+ * 2. The cluster's entries in the pod data folders, such as `volumes`, are moved to `.restore-ID/old`. The new ones are
+ *    listed in `.restore-ID/added.json`, and moved into place. Entries that are not the cluster's stay where they are.
  * 3. The objects are committed together with the key `/mockube/restores/ID`. This is the commit point.
  * 4. `.restore-ID` is removed, and then the key.
  *
@@ -86,7 +86,7 @@ function move([dataFolder, name]: PodDataEntry, from: Location, to: Location): v
   try {
     renameSync(source, path.join(to(dataFolder), name));
   } catch (error) {
-    // ignore a missing source, because another thread may be removing a deleted pod's files
+    // Ignore a missing source, because another thread may be removing a deleted pod's files.
     if (lstatSync(source, { throwIfNoEntry: false })) throw error;
   }
 }
@@ -126,8 +126,11 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
       const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
       const belongsToCluster = ([dataFolder, name]: PodDataEntry): boolean =>
         rules.some((rule) => rule.get(dataFolder)?.(name));
-      for (const entry of listEntries(current).filter(belongsToCluster))
-        move(entry, current, stagingLocation(cluster.folder, id, "old"));
+
+      const old = stagingLocation(cluster.folder, id, "old");
+      for (const entry of listEntries(current).filter(belongsToCluster)) move(entry, current, old);
+
+      // Write the list atomically before moving anything in, so that a rollback knows what to remove.
       const added = listEntries(staged).filter(belongsToCluster);
       writeFileSync(`${addedListFile}.partial`, JSON.stringify(added));
       renameSync(`${addedListFile}.partial`, addedListFile);
@@ -140,7 +143,9 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
 export function rollBackFiles(folder: string, store: Store): void {
   assertFolderOwned(store);
   for (const id of stagingIds(folder)) {
-    if (store.get(KEY_PREFIX + id)) continue;
+    const isCommitted = store.get(KEY_PREFIX + id) !== undefined;
+    if (isCommitted) continue;
+
     const addedListFile = path.join(stagingFolder(folder, id), ADDED_LIST_FILE);
     if (existsSync(addedListFile)) {
       const added: PodDataEntry[] = JSON.parse(readFileSync(addedListFile, "utf8"));
@@ -156,9 +161,13 @@ export function rollBackFiles(folder: string, store: Store): void {
 
 /** Removes the staging folders with whatever they hold. */
 export async function removeStagingFolders(folder: string): Promise<void> {
-  for (const id of stagingIds(folder))
-    for (const parent of [...POD_DATA_FOLDERS.map(liveLocation(folder)), folder])
-      if (existsSync(stagingFolder(parent, id))) await removeTree(stagingFolder(parent, id));
+  const parents = [...POD_DATA_FOLDERS.map(liveLocation(folder)), folder];
+  for (const id of stagingIds(folder)) {
+    for (const parent of parents) {
+      const staging = stagingFolder(parent, id);
+      if (existsSync(staging)) await removeTree(staging);
+    }
+  }
 }
 
 /** Removes all staging folders and their keys. Call it only after `rollBackFiles` has succeeded. */

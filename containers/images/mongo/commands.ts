@@ -48,6 +48,13 @@ function insert(call: MongoCall): MongoDocument {
   return { n: added.size, ...(errors.length > 0 ? { writeErrors: errors } : {}), ok: 1 };
 }
 
+/** Builds the document that an upsert inserts, by applying the update to the filter's plain equality conditions. */
+function buildUpsertedDocument(server: MongoServer, filter: MongoDocument, change: MongoDocument): MongoDocument {
+  const equalities = Object.entries(filter).filter(([name, value]) => !name.startsWith("$") && !isDocument(value));
+  const { _id = objectId(server.process.now()), ...rest } = applyUpdate(Object.fromEntries(equalities), change);
+  return { _id, ...rest };
+}
+
 function update(call: MongoCall): MongoDocument {
   const { server, command } = call;
   const collection = collectionNamespace(call);
@@ -58,18 +65,16 @@ function update(call: MongoCall): MongoDocument {
     const found = find(call, q).slice(0, multi ? undefined : 1);
     const changes = found.flatMap((old) => {
       const document = applyUpdate(old, asDocument(u));
-      return JSON.stringify(document) === JSON.stringify(old) ? [] : [{ collection, key: keyOf(old), document }];
+      const isUnchanged = JSON.stringify(document) === JSON.stringify(old);
+      return isUnchanged ? [] : [{ collection, key: keyOf(old), document }];
     });
     n += found.length;
     nModified += changes.length;
+
     if (found.length === 0 && upsert) {
-      // An upsert starts from the filter's plain equality conditions.
-      const base = Object.fromEntries(
-        Object.entries(asDocument(q)).filter(([name, value]) => !name.startsWith("$") && !isDocument(value)),
-      );
-      const { _id = objectId(server.process.now()), ...rest } = applyUpdate(base, asDocument(u));
-      changes.push({ collection, key: keyOf({ _id }), document: { _id, ...rest } });
-      upserted.push({ index, _id });
+      const document = buildUpsertedDocument(server, asDocument(q), asDocument(u));
+      changes.push({ collection, key: keyOf(document), document });
+      upserted.push({ index, _id: document._id });
       n++;
     }
     server.write(changes);
@@ -80,6 +85,7 @@ function update(call: MongoCall): MongoDocument {
 function remove(call: MongoCall): MongoDocument {
   let n = 0;
   for (const { q, limit } of asDocuments(call.command.deletes)) {
+    // A limit of 0 deletes all matching documents.
     const found = find(call, q).slice(0, Number(limit) || undefined);
     call.server.write(found.map((document) => ({ collection: collectionNamespace(call), key: keyOf(document) })));
     n += found.length;
@@ -108,14 +114,10 @@ export const READS: Readonly<Record<string, MongoHandler>> = {
     if (Object.keys(asDocument(projection)).length > 0)
       throw new MongoError("BadValue", notSimulatedMessage("a projection"));
     const found = sortDocuments(find(call, filter), asDocument(sort));
-    return {
-      cursor: {
-        firstBatch: found.slice(Number(skip), Number(limit) ? Number(skip) + Number(limit) : undefined),
-        id: 0,
-        ns: collectionNamespace(call),
-      },
-      ok: 1,
-    };
+    const start = Number(skip);
+    const end = Number(limit) ? start + Number(limit) : undefined;
+    // The first batch holds all results. Cursor ID 0 tells the client that no more follow.
+    return { cursor: { firstBatch: found.slice(start, end), id: 0, ns: collectionNamespace(call) }, ok: 1 };
   },
   listCollections: (call) => ({
     cursor: { firstBatch: listCollectionNames(call).map((name) => ({ name, type: "collection" })), id: 0 },

@@ -30,18 +30,36 @@ const anyEquals = (fieldValues: readonly MongoValue[], expected: MongoValue): bo
 const isIn = (fieldValues: readonly MongoValue[], expected: MongoValue): boolean =>
   Array.isArray(expected) && expected.some((item: MongoValue) => anyEquals(fieldValues, item));
 
-const QUERY_OPERATORS: Readonly<Record<string, (fieldValues: readonly MongoValue[], expected: MongoValue) => boolean>> =
-  {
-    $eq: anyEquals,
-    $ne: (fieldValues, expected) => !anyEquals(fieldValues, expected),
-    $gt: comparisonOperator((order) => order > 0),
-    $gte: comparisonOperator((order) => order >= 0),
-    $lt: comparisonOperator((order) => order < 0),
-    $lte: comparisonOperator((order) => order <= 0),
-    $in: isIn,
-    $nin: (fieldValues, expected) => !isIn(fieldValues, expected),
-    $exists: (fieldValues, expected) => (expected ? fieldValues.length > 0 : fieldValues.length === 0),
-  };
+type MongoQueryOperator = (fieldValues: readonly MongoValue[], expected: MongoValue) => boolean;
+
+const QUERY_OPERATORS: Readonly<Record<string, MongoQueryOperator>> = {
+  $eq: anyEquals,
+  $ne: (fieldValues, expected) => !anyEquals(fieldValues, expected),
+  $gt: comparisonOperator((order) => order > 0),
+  $gte: comparisonOperator((order) => order >= 0),
+  $lt: comparisonOperator((order) => order < 0),
+  $lte: comparisonOperator((order) => order <= 0),
+  $in: isIn,
+  $nin: (fieldValues, expected) => !isIn(fieldValues, expected),
+  $exists: (fieldValues, expected) => (expected ? fieldValues.length > 0 : fieldValues.length === 0),
+};
+
+const hasOperators = (document: MongoDocument): boolean => Object.keys(document).some((key) => key.startsWith("$"));
+
+/**
+ * Whether a field satisfies its condition in a filter, which is either a literal value or operators, as in `{ $gt: 1
+ * }`.
+ */
+function matchesField(fieldValues: readonly MongoValue[], condition: MongoValue): boolean {
+  // Special types, such as dates and object IDs, are literals although their keys start with `$`.
+  if (!isDocument(condition) || specialType(condition) || !hasOperators(condition))
+    return anyEquals(fieldValues, condition);
+  return Object.entries(condition).every(([operator, value]) => {
+    if (!Object.hasOwn(QUERY_OPERATORS, operator))
+      throw new MongoError("BadValue", notSimulatedMessage(`the operator ${operator}`));
+    return QUERY_OPERATORS[operator](fieldValues, value);
+  });
+}
 
 /** Whether a document matches a filter. Throws MongoError for an unsupported operator. */
 export function matches(document: MongoDocument, filter: MongoDocument): boolean {
@@ -53,14 +71,7 @@ export function matches(document: MongoDocument, filter: MongoDocument): boolean
         : parts.some((part) => matches(document, part));
     }
     if (name.startsWith("$")) throw new MongoError("BadValue", notSimulatedMessage(`the operator ${name}`));
-    const fieldValues = valuesAt(document, name.split("."));
-    if (!isDocument(expected) || specialType(expected) || !Object.keys(expected).some((key) => key.startsWith("$")))
-      return anyEquals(fieldValues, expected);
-    return Object.entries(expected).every(([operator, value]) => {
-      if (!Object.hasOwn(QUERY_OPERATORS, operator))
-        throw new MongoError("BadValue", notSimulatedMessage(`the operator ${operator}`));
-      return QUERY_OPERATORS[operator](fieldValues, value);
-    });
+    return matchesField(valuesAt(document, name.split(".")), expected);
   });
 }
 
@@ -73,10 +84,11 @@ function withValue(
   [name, ...rest]: readonly string[],
   change: (old: MongoValue) => MongoValue,
 ): MongoDocument {
-  const old = Object.hasOwn(document, name) ? document[name] : undefined;
-  const value = rest.length === 0 ? change(old) : withValue(isDocument(old) ? old : {}, rest, change);
-  const entries = Object.entries(document);
   const isNew = !Object.hasOwn(document, name);
+  const old = isNew ? undefined : document[name];
+  const value = rest.length === 0 ? change(old) : withValue(isDocument(old) ? old : {}, rest, change);
+
+  const entries = Object.entries(document);
   const newEntries: readonly [string, MongoValue][] = isNew
     ? [...entries, [name, value]]
     : entries.map(([key, fieldValue]) => [key, key === name ? value : fieldValue]);
@@ -95,7 +107,7 @@ const UPDATE_OPERATORS: Readonly<Record<string, (old: MongoValue, value: MongoVa
  * operator.
  */
 export function applyUpdate(document: MongoDocument, change: MongoDocument): MongoDocument {
-  if (!Object.keys(change).some((key) => key.startsWith("$"))) return { _id: document._id, ...change };
+  if (!hasOperators(change)) return { _id: document._id, ...change };
   let result = document;
   for (const [operator, fields] of Object.entries(change)) {
     if (!Object.hasOwn(UPDATE_OPERATORS, operator))

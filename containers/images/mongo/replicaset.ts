@@ -17,6 +17,7 @@ export interface MongoHeartbeat {
   readonly position: number;
   /** The term in which the sender is a candidate. */
   readonly candidacy?: number | undefined;
+  /** The sender's latest vote: the term of the election, and the candidate that it chose. */
   readonly vote?: { readonly term: number; readonly host: string } | undefined;
 }
 
@@ -76,6 +77,7 @@ export class ReplicaSetView {
     )?.heartbeat.host;
   }
 
+  /** Builds this member's heartbeat, if it has a configuration. `position` is the length of its oplog. */
   heartbeat(position: number): MongoHeartbeat | undefined {
     const { config, host, term, role, candidacy, vote } = this;
     return config && { host, term, role, config, position, candidacy: candidacy?.term, vote };
@@ -88,7 +90,9 @@ export class ReplicaSetView {
     let role: MongoRole = "REMOVED";
     if (this.me) role = this.me.arbiterOnly ? "ARBITER" : "SECONDARY";
     // A primary keeps its role, unless it was removed or made an arbiter.
-    if (this.role !== "PRIMARY" || role !== "SECONDARY") this.setRole(role);
+    const staysPrimary = this.role === "PRIMARY" && role === "SECONDARY";
+    if (!staysPrimary) this.setRole(role);
+
     for (const name of this.connected.keys())
       if (!this.members.some((member) => member.host === name)) this.connected.delete(name);
   }
@@ -133,9 +137,10 @@ export class ReplicaSetView {
     const reachableVoters = this.members.filter(
       ({ votes, host }) => votes > 0 && (host === me.host || this.connected.has(host)),
     ).length;
-    if (this.role === "PRIMARY") this.checkMajority(now, reachableVoters >= this.majority);
+    const hasMajority = reachableVoters >= this.majority;
+    if (this.role === "PRIMARY") this.checkMajority(now, hasMajority);
     this.castVote(me, position);
-    if (this.role === "SECONDARY") this.runForElection(me, now, reachableVoters >= this.majority);
+    if (this.role === "SECONDARY") this.runForElection(me, now, hasMajority);
   }
 
   /** Steps down once this primary has been without a majority for the election timeout. */
@@ -163,21 +168,21 @@ export class ReplicaSetView {
    * up after a timeout.
    */
   private runForElection(me: MongoMember, now: number, hasMajority: boolean): void {
-    const at = this.electionTime(me, now);
-    if (at === undefined) this.candidacy = undefined;
-    if (at === undefined || now < at || !hasMajority) return;
+    const electionAt = this.electionTime(me, now);
+    if (electionAt === undefined) {
+      this.candidacy = undefined;
+      return;
+    }
+    if (now < electionAt || !hasMajority) return;
+
     if (!this.candidacy) {
-      this.candidacy = { term: ++this.term, at: now };
+      this.term++;
+      this.candidacy = { term: this.term, at: now };
       this.vote = { term: this.term, host: me.host };
     }
+
     const { candidacy } = this;
-    const isVoteForMe = (vote: MongoHeartbeat["vote"]): boolean =>
-      vote?.host === me.host && vote.term === candidacy.term;
-    const votes = this.members.filter(
-      ({ host, votes: count }) =>
-        count > 0 && isVoteForMe(host === me.host ? this.vote : this.connected.get(host)?.heartbeat.vote),
-    );
-    if (votes.length >= this.majority) {
+    if (this.countVotesFor(me, candidacy.term) >= this.majority) {
       this.setRole("PRIMARY");
       this.electedAt = now;
       this.withoutPrimary = undefined;
@@ -188,7 +193,18 @@ export class ReplicaSetView {
     }
   }
 
-  /** The time at which this member calls an election, or undefined if it has no reason to. */
+  private countVotesFor(me: MongoMember, term: number): number {
+    const supporters = this.members.filter(({ host, votes }) => {
+      const vote = host === me.host ? this.vote : this.connected.get(host)?.heartbeat.vote;
+      return votes > 0 && vote?.host === me.host && vote.term === term;
+    });
+    return supporters.length;
+  }
+
+  /**
+   * Returns the time at which this member calls an election, or undefined if it has no reason to. Also updates
+   * `withoutPrimary`.
+   */
   private electionTime(me: MongoMember, now: number): number | undefined {
     if (me.priority === 0) return undefined;
     const membersByPriority = [...this.members].sort((a, b) => b.priority - a.priority || a._id - b._id);

@@ -1,4 +1,6 @@
-/** A server's data: an oplog in its data directory, from which the collections are rebuilt. */
+/**
+ * A server's data. Its data directory holds a log of all changes (the oplog), from which the collections are rebuilt.
+ */
 import type { Handle, ProcessFiles } from "../../files/files.js";
 import { appendRecord } from "../write.js";
 import { MongoError } from "./errors.js";
@@ -21,8 +23,8 @@ const MAX_DATA_BYTES = 64 * 1024 * 1024;
 export const keyOf = ({ _id }: MongoDocument): string => JSON.stringify(_id);
 
 /**
- * Parses a line of the oplog. If the disk filled up, earlier releases could leave partial records at the start of a
- * line, so fall back to the line's last record.
+ * Parses a line of the oplog. When the disk was full, earlier mockube releases could leave partial records at the start
+ * of a line. Only the last record of such a line is used.
  */
 function parseChange(line: string): MongoChange {
   try {
@@ -34,8 +36,10 @@ function parseChange(line: string): MongoChange {
 }
 
 export class MongoStore {
+  /** The documents, by namespace and then by key. */
   readonly collections = new Map<string, Map<string, MongoDocument>>();
   private log: MongoChange[] = [];
+  /** The total length of the oplog's lines, which is checked against MAX_DATA_BYTES. */
   private size = 0;
   private handle: Handle | undefined;
 
@@ -57,6 +61,7 @@ export class MongoStore {
     return this.handle;
   }
 
+  /** The number of entries in the oplog. */
   get length(): number {
     return this.log.length;
   }
@@ -98,14 +103,15 @@ export class MongoStore {
   }
 
   /**
-   * Returns the entries that another member lacks, given the length and last ID of its log. `from` is 0 if the logs
-   * have diverged.
+   * Returns the entries that another member lacks, given the length and last ID of its log. `from` is the position of
+   * the first returned entry. If the logs have diverged, the whole log is returned.
    */
   entriesSince(
     length: number,
     lastEntryId: string,
   ): { readonly from: number; readonly changes: readonly MongoChange[] } {
-    const from = length > 0 && this.log[length - 1]?.id === lastEntryId ? length : 0;
+    const isPrefixOfThisLog = length > 0 && this.log[length - 1]?.id === lastEntryId;
+    const from = isPrefixOfThisLog ? length : 0;
     return { from, changes: this.log.slice(from) };
   }
 
@@ -115,8 +121,10 @@ export class MongoStore {
    */
   applyEntries(from: number, changes: readonly MongoChange[]): boolean {
     if (from > this.length) return false;
+    // Entries that start at position 0 replace the whole log.
     if (from === 0 && this.length > 0) this.clear();
-    this.add(changes.slice(this.length - from));
+    const knownCount = this.length - from;
+    this.add(changes.slice(knownCount));
     return true;
   }
 

@@ -59,17 +59,24 @@ function applyRows(session: SqlSession, event: RowsEvent): void {
   const { primaryKey } = sourceOf(table);
   const statements = rowStatements(table, primaryKey);
   const indexOf = (column: string): number => table.columns.findIndex(({ name }) => name === column);
+
+  // Declared outside the loop, so that an error can describe the row that failed.
   let currentRow = event.rows[0];
   try {
-    store.writer.runBatch(event.checksForeignKeys, TIME_FACTOR, (change) => {
+    store.writer.runBatch(event.checksForeignKeys, TIME_FACTOR, (execute) => {
       for (currentRow of event.rows) {
         const { before, after = [], rowid = 0 } = currentRow;
         const sql = statements[operationOf(currentRow)];
         let isApplied: boolean;
-        if (!before) isApplied = change(sql, after);
-        else if (primaryKey) isApplied = change(sql, [...after, ...primaryKey.map((name) => before[indexOf(name)])]);
-        // Search from the source's rowid first, which usually saves a table scan, and then from the start.
-        else isApplied = [rowid, 0].some((firstRowid) => change(sql, [...after, ...before, firstRowid]));
+        if (!before) {
+          isApplied = execute(sql, after);
+        } else if (primaryKey) {
+          const keyValues = primaryKey.map((name) => before[indexOf(name)]);
+          isApplied = execute(sql, [...after, ...keyValues]);
+        } else {
+          // Search from the source's rowid first, which usually saves a table scan, and then from the start.
+          isApplied = execute(sql, [...after, ...before, rowid]) || execute(sql, [...after, ...before, 0]);
+        }
         if (!isApplied) fail("noRecord", table.name);
       }
     });
@@ -103,8 +110,12 @@ function makeIdempotent(session: SqlSession, { sql, dialect }: DefinitionEvent):
   const tokens = new SqlTokens(sql, dialect);
   const verb = tokens.take(...["TABLE", "DATABASE", "SCHEMA"].flatMap((kind) => [`CREATE ${kind}`, `DROP ${kind}`]));
   if (!verb || tokens.key() === "IF") return sql;
-  if (verb !== "CREATE TABLE")
-    return `${verb} ${verb.startsWith("DROP") ? "IF EXISTS" : "IF NOT EXISTS"} ${sql.slice(tokens.peek().at)}`;
+  if (verb !== "CREATE TABLE") {
+    const condition = verb.startsWith("DROP") ? "IF EXISTS" : "IF NOT EXISTS";
+    const afterVerb = sql.slice(tokens.peek().at);
+    return `${verb} ${condition} ${afterVerb}`;
+  }
+
   const context = session.contextOf(tokens);
   const old = context.catalog.get<SqlTable>(tableKey(readTableName(context)));
   if (old)
@@ -137,6 +148,7 @@ export function describeConflict({ product }: SqlDialect, error: SqlError, end: 
   const { code, message } = error.describe(false);
   const errno = Number.parseInt(code, 10);
   if (event && "sql" in event) {
+    // Hide the password in statements such as CREATE USER.
     const query = event.sql.replace(/(?<=\bIDENTIFIED)\s.*/is, " BY <secret>").slice(0, 1000);
     return {
       errno,
@@ -146,6 +158,7 @@ export function describeConflict({ product }: SqlDialect, error: SqlError, end: 
   if (error.kind === "noTable") return { errno, text: `Error executing row event: '${message}'` };
   if (!event || !("rows" in event))
     return { errno, text: `Could not apply the transaction that ends at ${end}: ${message}` };
+
   const name = ROW_EVENT_NAMES[operationOf(event.rows[0])] + (product === "MariaDB" ? "_v1" : "");
   const subject = `${name} event on table ${event.table.database}.${event.table.name}`;
   return { errno, text: `Could not execute ${subject}; ${message}, Error_code: ${errno}; end_log_pos ${end}` };

@@ -29,12 +29,18 @@ export interface MysqlSource {
   readonly origin?: string;
 }
 
-const usesGtids = ({ isPositioned, AUTO_POSITION, USE_GTID = "", DEMOTE_TO_SLAVE }: MysqlSource): boolean =>
-  !isPositioned && (AUTO_POSITION === "1" || DEMOTE_TO_SLAVE === "1" || /_pos$/i.test(USE_GTID));
+function usesGtids({ isPositioned, AUTO_POSITION, USE_GTID = "", DEMOTE_TO_SLAVE }: MysqlSource): boolean {
+  if (isPositioned) return false;
+  // MariaDB's USE_GTID is either `no` or a value such as `slave_pos` or `current_pos`.
+  return AUTO_POSITION === "1" || DEMOTE_TO_SLAVE === "1" || /_pos$/i.test(USE_GTID);
+}
 
 export const withoutPosition = (source: MysqlSource): MysqlSource => ({
   ...source,
-  ...{ LOG_FILE: undefined, LOG_POS: undefined, isPositioned: undefined, origin: undefined },
+  LOG_FILE: undefined,
+  LOG_POS: undefined,
+  isPositioned: undefined,
+  origin: undefined,
 });
 
 /**
@@ -87,6 +93,7 @@ export function checkHistory(
       ? "Could not find GTID state requested by slave in any binlog files. Probably the slave state is too old and required binlog files have been purged."
       : "Cannot replicate because the source purged required binary logs. Replicate the missing transactions from elsewhere, or provision a new replica from backup.";
   if (!usesGtids(source)) return undefined;
+
   // The source must still have every transaction of its own that the replica has applied. For MariaDB, a new source
   // must also have the replica's last transaction.
   const required = binlog.executed().filter(({ origin }) => origin.startsWith(summary.originPrefix));
@@ -108,11 +115,18 @@ export function shouldSkip(
   { id, end }: BinlogEntry,
 ): boolean {
   const { binlog, store, variables } = server;
-  if (id.origin.startsWith(binlog.originPrefix)) return id.origin !== binlog.origin || binlog.hasExecuted(id);
+  // If this server wrote the entry under another origin than its current one, it has reset its log since then.
+  const isOwnWrite = id.origin.startsWith(binlog.originPrefix);
+  if (isOwnWrite) return id.origin !== binlog.origin || binlog.hasExecuted(id);
+
   // Entries from earlier mockube releases have sequence 0. Those releases recorded only how far each server's log had
   // been applied, so compare the entry with that position too.
-  if (id.sequence === 0)
-    return binlog.hasExecuted(id) || end <= (store.catalog().get<number>(`applied:${summary.serverId}`) ?? 0);
+  if (id.sequence === 0) {
+    if (binlog.hasExecuted(id)) return true;
+    const appliedUpTo = store.catalog().get<number>(`applied:${summary.serverId}`) ?? 0;
+    return end <= appliedUpTo;
+  }
+
   // Without GTIDs, a real replica applies everything after the position that it was given.
   const repeatsTransactions = source.isPositioned && variables.get("@@gtid_mode") !== 1;
   return !repeatsTransactions && binlog.hasExecuted(id);

@@ -13,6 +13,11 @@ const INCLUDED_FOLDERS = ["mariadb.conf.d", "conf.d", "mysql.conf.d"];
 const listOptionFiles = ({ files }: Process, folder: string): string[] =>
   listFiles(files, folder).filter((path) => path.endsWith(".cnf"));
 
+/** Matches `[group]`, `name` or `name = value`. An unquoted value ends at a `#` comment. */
+const OPTION_FILE_LINE = /^(?:\[(.*)\]|([\w-]+)\s*(?:=\s*("[^"]*"|'[^']*'|[^#]*))?)/;
+
+const unquote = (value: string): string => value.replace(/^(["'])(.*)\1$/, "$2");
+
 /**
  * Reads the options in the given `[group]` sections of a file and of the files that it includes. Returns them in the
  * form `--name=value`.
@@ -29,12 +34,11 @@ function readOptionFile(process: Process, path: string, groups: readonly string[
         const paths = directive === "!includedir" ? listOptionFiles(process, target) : [target];
         return paths.flatMap((included) => readOptionFile(process, included, groups, seen));
       }
-      // Matches `[group]`, `name` or `name = value`. An unquoted value ends at a `#` comment.
-      const [, heading, name, value] =
-        /^(?:\[(.*)\]|([\w-]+)\s*(?:=\s*("[^"]*"|'[^']*'|[^#]*))?)/.exec(line.trim()) ?? [];
+
+      const [, heading, name, value] = OPTION_FILE_LINE.exec(line.trim()) ?? [];
       group = heading ?? group;
       if (!name || !groups.includes(group)) return [];
-      return value === undefined ? `--${name}` : `--${name}=${value.trim().replace(/^(["'])(.*)\1$/, "$2")}`;
+      return value === undefined ? `--${name}` : `--${name}=${unquote(value.trim())}`;
     });
 }
 
@@ -45,20 +49,23 @@ function withOptionFiles(
   args = process.args,
   folders = INCLUDED_FOLDERS,
 ): string[] {
+  // A flag that selects the option files must be the first argument.
   const [, flag, namedFile] = /^--(no-defaults|defaults-file|defaults-extra-file)(?:=(.*))?$/.exec(args[1] ?? "") ?? [];
   const included = folders.flatMap((name) => listOptionFiles(process, `/etc/mysql/${name}`));
   const allPaths = ["/etc/my.cnf", "/etc/mysql/my.cnf", ...included, namedFile, `${process.env.get("HOME")}/.my.cnf`];
   // `--defaults-file` reads only the named file, and `--no-defaults` reads none.
   const paths = flag && flag !== "defaults-extra-file" ? [namedFile] : allPaths;
   const options = paths.filter(Boolean).flatMap((path) => readOptionFile(process, path, groups));
-  return [args[0], ...options, ...args.slice(flag ? 2 : 1)];
+  const commandLineOptions = args.slice(flag ? 2 : 1);
+  return [args[0], ...options, ...commandLineOptions];
 }
 
 /** Parses a client's options. Unknown options in option files are ignored, because other clients share those files. */
 export function readClientOptions(process: Process, group: string, optionSpec: string): CommandOptions {
-  const isKnown = (word: string): boolean =>
-    process.args.includes(word) || parseOptionSpec(optionSpec).has(word.replace(/^--|=.*/gs, ""));
-  return readOptions(withOptionFiles(process, ["client", group]).filter(isKnown), optionSpec);
+  const optionName = (word: string): string => word.replace(/^--|=.*/gs, "");
+  const shouldKeep = (word: string): boolean =>
+    process.args.includes(word) || parseOptionSpec(optionSpec).has(optionName(word));
+  return readOptions(withOptionFiles(process, ["client", group]).filter(shouldKeep), optionSpec);
 }
 
 /** Reads the server's settings, keyed by variable name. An option without a value gets "1". */
@@ -66,10 +73,12 @@ export function readServerSettings(process: Process, args = process.args): Map<s
   const words = withOptionFiles(process, ["mysqld", "server", "mariadb", "mariadbd", "galera"], args);
   const settings = new Map([["datadir", "/var/lib/mysql"]]);
   for (const [i, word] of words.entries()) {
+    // `-P 3307` and `-P3307` are short for `--port`.
     const longOption = word.replace(/^-P$/, "--port").replace(/^-P(?=\d+$)/, "--port=");
     const [, name, value] = /^--(?:loose[-_])?([\w-]+)(?:=(.*))?$/s.exec(longOption) ?? [];
-    const next = words[i + 1]?.startsWith("-") ? undefined : words[i + 1];
-    if (name) settings.set(name.replaceAll("-", "_"), value ?? next ?? "1");
+    if (!name) continue;
+    const separateValue = words[i + 1]?.startsWith("-") ? undefined : words[i + 1];
+    settings.set(name.replaceAll("-", "_"), value ?? separateValue ?? "1");
   }
   return settings;
 }

@@ -1,6 +1,6 @@
 /**
  * Saves and loads a Redis server's data, as RDB snapshots and as an append-only file (AOF). In log calls, `*` is a
- * notice, `#` a warning, and "C" the role letter of a child process.
+ * notice and `#` a warning.
  */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
@@ -17,6 +17,26 @@ const SAVE_RETRY_MS = 5000;
 const SNAPSHOT_ERROR =
   "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error.";
 
+/** Parses the `save` setting, which lists pairs of seconds and changes, such as "3600 1 300 100". */
+function parseSaveRules(setting: string): { seconds: number; changes: number }[] {
+  const numbers = setting.split(" ").filter(Boolean).map(Number);
+  const rules: { seconds: number; changes: number }[] = [];
+  for (let i = 0; i + 1 < numbers.length; i += 2) rules.push({ seconds: numbers[i], changes: numbers[i + 1] });
+  return rules;
+}
+
+/** Whether the working directory is /data, and lies on a read-only root file system instead of a volume. */
+function isDataOnReadOnlyRoot({ files }: Process): boolean {
+  const dataMount = files.mounts().findLast(({ path }) => path === "/" || path === files.folder);
+  return files.folder === "/data" && dataMount?.path === "/" && Boolean(dataMount.readOnly);
+}
+
+/** Logs a notice with the role letter of a child process. */
+function logFromChild(child: Process, message: string): void {
+  const log = createLogger(child, () => "C");
+  log("*", message);
+}
+
 export class RedisDisk {
   /** The time of the last save in seconds, as LASTSAVE reports it. */
   savedAt: number;
@@ -26,6 +46,7 @@ export class RedisDisk {
   lastSaveSucceeded = true;
   /** The error message of the last write to the AOF, if it failed. */
   aofError: string | undefined;
+  /** The earliest time at which a failed save is retried. */
   private nextRetryAt = 0;
   /** The server's change count at the last checkpoint. */
   private checkpointedChanges = 0;
@@ -80,6 +101,7 @@ export class RedisDisk {
         loaded++;
       }
     });
+
     const { auxFields } = parsed;
     log("*", `Loading RDB produced by version ${auxFields.get("redis-ver")}`);
     log("*", `RDB age ${Math.max(0, Math.floor(process.now() / 1000) - Number(auxFields.get("ctime")))} seconds`);
@@ -91,17 +113,10 @@ export class RedisDisk {
 
   /** Loads persisted data at startup. Returns false if it is unreadable. */
   load(): boolean {
-    const { log, process, stream, config } = this.server;
+    const { log, process, config } = this.server;
     try {
       if (config.get("appendonly") === "yes") this.loadAof();
-      else if (process.files.kind(this.path) === "file") {
-        const { auxFields } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
-        const id = auxFields.get("repl-id");
-        const offset = Number(auxFields.get("repl-offset"));
-        if (id !== undefined) stream.adopt(id, offset);
-        if (id !== undefined && !this.server.link.master) stream.rotateId();
-        log("*", "DB loaded from disk: 0.000 seconds");
-      }
+      else if (process.files.kind(this.path) === "file") this.loadRdbFile();
     } catch (error) {
       if (!(error instanceof RdbError || error instanceof SystemError || error instanceof RedisError)) throw error;
       log(
@@ -115,6 +130,17 @@ export class RedisDisk {
     }
     this.savedChanges = this.server.changes;
     return true;
+  }
+
+  private loadRdbFile(): void {
+    const { log, process, stream, link } = this.server;
+    const { auxFields } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
+    const id = auxFields.get("repl-id");
+    if (id !== undefined) {
+      stream.adopt(id, Number(auxFields.get("repl-offset")));
+      if (!link.master) stream.rotateId();
+    }
+    log("*", "DB loaded from disk: 0.000 seconds");
   }
 
   private loadAof(): void {
@@ -139,8 +165,10 @@ export class RedisDisk {
     const { log, isSince, databases } = this.server;
     const needsBase = isSince(7) || databases.some((db) => db.entries().size > 0);
     const names = this.aof.rewrite(needsBase ? this.snapshot(true) : "");
-    if (isSince(7))
-      for (const [i, name] of names.entries()) log("*", `Creating AOF ${["base", "incr"][i]} file ${name}${logSuffix}`);
+    if (isSince(7)) {
+      const fileKinds = ["base", "incr"];
+      for (const [i, name] of names.entries()) log("*", `Creating AOF ${fileKinds[i]} file ${name}${logSuffix}`);
+    }
     this.server.stream.reselect();
   }
 
@@ -168,14 +196,17 @@ export class RedisDisk {
     // Appending nothing retries the changes that could not be written.
     if (this.aofError) this.appendToAof("");
     if (this.aofError) throw new RedisError(`MISCONF Errors writing to the AOF file: ${this.aofError}`);
+
     if (this.lastSaveSucceeded || config.get("save") === "" || config.get("stop-writes-on-bgsave-error") === "no")
       return;
     // Ignore a failure caused by readOnlyRootFilesystem. The real image declares /data as a VOLUME, which would stay
     // writable, but mockube does not create such volumes.
-    const dataMount = process.files.mounts().findLast(({ path }) => path === "/" || path === process.files.folder);
-    if (process.files.folder === "/data" && dataMount?.path === "/" && dataMount.readOnly) return;
+    if (isDataOnReadOnlyRoot(process)) return;
+
     const isRetryDue = this.nextSave !== undefined && process.now() >= Math.max(this.nextSave.at, this.nextRetryAt);
-    if (!isRetryDue || !this.save()) throw new RedisError(SNAPSHOT_ERROR);
+    if (!isRetryDue) throw new RedisError(SNAPSHOT_ERROR);
+    const isSaved = this.save();
+    if (!isSaved) throw new RedisError(SNAPSHOT_ERROR);
   }
 
   /** Writes the snapshot that a shutdown would write, without affecting LASTSAVE or the `save` rules. */
@@ -186,40 +217,37 @@ export class RedisDisk {
     if (this.writeSnapshot(process, this.snapshot())) this.checkpointedChanges = changes;
   }
 
-  /** The next `save` rule that will trigger a snapshot, and when. Source: serverCron. */
-  private get nextSave(): { readonly at: number; readonly rule: string } | undefined {
-    // The `save` setting is a list of pairs of seconds and changes, such as "3600 1 300 100".
-    const numbers = this.server.config.get("save").split(" ").filter(Boolean).map(Number);
-    const rules = Array.from({ length: Math.floor(numbers.length / 2) }, (_, i) => ({
-      seconds: numbers[2 * i],
-      changes: numbers[2 * i + 1],
-    }));
-    const earliestRule = rules
+  /** When a `save` rule next triggers a snapshot, and the message to log then. Source: serverCron. */
+  private get nextSave(): { readonly at: number; readonly message: string } | undefined {
+    const [earliestRule] = parseSaveRules(this.server.config.get("save"))
       .filter(({ changes }) => this.unsavedChanges >= changes)
-      .sort((a, b) => a.seconds - b.seconds)[0];
-    return (
-      earliestRule && {
-        at: (this.savedAt + earliestRule.seconds + 1) * 1000,
-        rule: `${earliestRule.changes} changes in ${earliestRule.seconds} seconds. Saving...`,
-      }
-    );
+      .sort((a, b) => a.seconds - b.seconds);
+    if (!earliestRule) return undefined;
+
+    const { seconds, changes } = earliestRule;
+    return { at: (this.savedAt + seconds + 1) * 1000, message: `${changes} changes in ${seconds} seconds. Saving...` };
   }
 
   /** Sets a timer for the next time that a `save` rule triggers a snapshot. */
   scheduleSave(): void {
+    const { process } = this.server;
+    const { nextSave } = this;
+    if (!nextSave || this.isSaving) return;
+    if (this.timer && this.timer.at <= nextSave.at) return;
+
+    this.timer?.stop();
+    const delayMs = Math.max(0, nextSave.at - process.now());
+    this.timer = { at: nextSave.at, stop: process.after(delayMs, () => this.onSaveTimer()) };
+  }
+
+  private onSaveTimer(): void {
     const { process, log } = this.server;
     const { nextSave } = this;
-    if (!nextSave || this.isSaving || (this.timer && this.timer.at <= nextSave.at)) return;
-    this.timer?.stop();
-    const run = (): void => {
-      this.timer = undefined;
-      const dueSave = this.nextSave;
-      if (dueSave && dueSave.at <= process.now()) {
-        log("*", dueSave.rule);
-        this.backgroundSave();
-      } else this.scheduleSave();
-    };
-    this.timer = { at: nextSave.at, stop: process.after(Math.max(0, nextSave.at - process.now()), run) };
+    this.timer = undefined;
+    if (nextSave && nextSave.at <= process.now()) {
+      log("*", nextSave.message);
+      this.backgroundSave();
+    } else this.scheduleSave();
   }
 
   /** Writes a snapshot. Logs an error and returns false if the folder is not writable. */
@@ -268,7 +296,7 @@ export class RedisDisk {
       "redis-rdb-bgsave",
       (child) => {
         this.lastSaveSucceeded = this.writeSnapshot(child, text);
-        if (this.lastSaveSucceeded) createLogger(child, () => "C")("*", "DB saved on disk");
+        if (this.lastSaveSucceeded) logFromChild(child, "DB saved on disk");
       },
       () => {
         this.isSaving = false;
@@ -282,14 +310,17 @@ export class RedisDisk {
     log("*", `Background saving started by pid ${pid}`);
   }
 
-  /** Runs `work` in a child process, as a fork would. Returns its pid. */
+  /**
+   * Runs `work` in a child process, as a fork would, and returns the child's pid. Calls `done` when the child exits,
+   * unless the server has stopped.
+   */
   runInChildProcess(name: string, work: (child: Process) => void, done: () => void): number {
     const { process, config } = this.server;
     const child = process.run({
       args: [name, `*:${config.get("port")}`],
       program(self) {
         work(self);
-        createLogger(self, () => "C")("*", FORK_MEMORY_MESSAGE);
+        logFromChild(self, FORK_MEMORY_MESSAGE);
         return 0;
       },
     });

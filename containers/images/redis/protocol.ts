@@ -4,7 +4,7 @@ import type { ProgramInput } from "../../program.js";
 export class RedisError extends Error {
   constructor(message: string) {
     const { stackTraceLimit } = Error;
-    // the error is only a reply, and needs no stack trace
+    // The error is only sent as a reply, so it needs no stack trace.
     Error.stackTraceLimit = 0;
     super(message);
     Error.stackTraceLimit = stackTraceLimit;
@@ -44,13 +44,14 @@ interface ReplyItem {
 
 /** Parses the length in a header such as `$12`. A length of -1 means null. */
 function parseLength(text: string, max: number, what: string): number {
-  const length = /^(?:-1|\d{1,9})$/.test(text) ? Number(text) : Number.NaN;
-  if (!(length <= max)) throw new RedisError(`ERR Protocol error: invalid ${what} length`);
-  return length;
+  const isValid = /^(?:-1|\d{1,9})$/.test(text) && Number(text) <= max;
+  if (!isValid) throw new RedisError(`ERR Protocol error: invalid ${what} length`);
+  return Number(text);
 }
 
 const ESCAPED: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", a: "\x07" };
 
+/** Decodes backslash escapes, such as `\n` and `\x41`. */
 const unescaped = (text: string): string =>
   text.replace(/\\(?:x([\da-f]{2})|(.))/gis, (_, hex: string | undefined, letter: string) =>
     hex ? String.fromCharCode(Number.parseInt(hex, 16)) : (ESCAPED[letter] ?? letter),
@@ -59,13 +60,16 @@ const unescaped = (text: string): string =>
 /** Splits a command line into words, honouring quotes. Returns undefined if a quote is not closed. */
 export function splitCommandLine(line: string): string[] | undefined {
   const text = line.trim();
+  // Matches a double-quoted, single-quoted or plain word, and the whitespace after it.
   const wordPattern = /(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']\S*))(?:\s+|$)/sy;
   const words: string[] = [];
   while (wordPattern.lastIndex < text.length) {
     const match = wordPattern.exec(text);
     if (!match) return undefined;
     const [, doubleQuoted, singleQuoted, plain = ""] = match;
-    words.push(doubleQuoted === undefined ? (singleQuoted?.replaceAll("\\'", "'") ?? plain) : unescaped(doubleQuoted));
+    if (doubleQuoted !== undefined) words.push(unescaped(doubleQuoted));
+    else if (singleQuoted !== undefined) words.push(singleQuoted.replaceAll("\\'", "'"));
+    else words.push(plain);
   }
   return words;
 }
@@ -106,6 +110,7 @@ export class RedisReader {
     this.chunks.push(Buffer.from(bytes).toString("latin1"));
     this.bufferedLength += bytes.length;
     if (this.bufferedLength < this.neededLength) return [];
+
     const text = this.chunks.join("");
     const completedValues: RedisReply[] = [];
     let offset = 0;
@@ -120,6 +125,8 @@ export class RedisReader {
       completedValues.push(completed);
       this.parsedLength = 0;
     }
+
+    // Keep the unparsed input for the next call.
     this.chunks = [text.slice(offset)];
     this.bufferedLength = text.length - offset;
     this.neededLength = Math.max(0, this.neededLength - offset);
@@ -132,10 +139,13 @@ export class RedisReader {
       this.openArrays.push({ values: [], remaining: count });
       return undefined;
     }
+
+    // The item may complete its array, which may in turn complete the enclosing array.
     let completed = value;
     for (let array = this.openArrays.at(-1); array; array = this.openArrays.at(-1)) {
       array.values.push(completed);
-      if (--array.remaining > 0) return undefined;
+      array.remaining--;
+      if (array.remaining > 0) return undefined;
       completed = array.values;
       this.openArrays.pop();
     }
@@ -168,9 +178,8 @@ export class RedisReader {
         if (length < 0) return { value: null, end };
         // The string is followed by two bytes of CRLF.
         this.neededLength = end + length + 2;
-        return text.length < this.neededLength
-          ? undefined
-          : { value: text.slice(end, end + length), end: end + length + 2 };
+        if (text.length < this.neededLength) return undefined;
+        return { value: text.slice(end, end + length), end: this.neededLength };
       }
       default: {
         // A line without a type prefix is an inline command, as typed into telnet.

@@ -3,6 +3,8 @@ import { Hash, type RedisData, type RedisEntry, Scores } from "./keyspace.js";
 
 /** Every Redis since version 5 reads this format. */
 const MAGIC = "REDIS0009";
+const CHECKSUM_BYTES = 8;
+
 // Each record starts with a byte that is either a value type or one of these opcodes.
 const AUX = 0xfa;
 const RESIZE = 0xfb;
@@ -72,8 +74,8 @@ export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], aux
       parts.push(encodeByte(type), encodeString(key), content);
     }
   }
-  // An 8-byte checksum of zero disables verification.
-  return `${parts.join("")}${encodeByte(END)}${"\0".repeat(8)}`;
+  // A checksum of zero disables verification.
+  return `${parts.join("")}${encodeByte(END)}${"\0".repeat(CHECKSUM_BYTES)}`;
 }
 
 /** Thrown if an RDB file is truncated or has an unsupported format. */
@@ -83,6 +85,7 @@ export interface RdbRecord {
   readonly db: number;
   readonly key: string;
   readonly data: RedisData;
+  /** The key's expiry time, in milliseconds since the epoch. */
   readonly until?: number;
 }
 
@@ -103,6 +106,7 @@ class RdbReader {
   readTimestamp = (): number => Number(this.readBytes(8).readBigInt64LE());
   readDouble = (): number => this.readBytes(8).readDoubleLE();
 
+  /** Reads a length in the format that `encodeLength` describes. */
   readLength(): number {
     const first = this.readByte();
     if (first < 0x40) return first;
@@ -113,22 +117,38 @@ class RdbReader {
 
   readString = (): string => this.readRaw(this.readLength());
 
-  private forEachItem(put: () => void): void {
-    for (let left = this.readLength(); left > 0; left--) put();
+  /** Reads a count, and then calls `readItem` that many times. */
+  private forEachItem(readItem: () => void): void {
+    for (let left = this.readLength(); left > 0; left--) readItem();
   }
 
-  data(type: number): RedisData {
-    if (type === TYPES.string) return this.readString();
-    const list: string[] = [];
-    const hash = new Hash();
-    const scores = new Scores();
-    if (type === TYPES.list || type === TYPES.set) this.forEachItem(() => list.push(this.readString()));
-    else if (type === TYPES.hash) this.forEachItem(() => hash.set(this.readString(), this.readString()));
-    else if (type === TYPES.scores) this.forEachItem(() => scores.set(this.readString(), this.readDouble()));
-    else throw new RdbError(`Unknown RDB encoding type ${type}`);
-    if (type === TYPES.list) return list;
-    if (type === TYPES.set) return new Set(list);
-    return type === TYPES.hash ? hash : scores;
+  private readStrings(): string[] {
+    const strings: string[] = [];
+    this.forEachItem(() => strings.push(this.readString()));
+    return strings;
+  }
+
+  readValue(type: number): RedisData {
+    switch (type) {
+      case TYPES.string:
+        return this.readString();
+      case TYPES.list:
+        return this.readStrings();
+      case TYPES.set:
+        return new Set(this.readStrings());
+      case TYPES.hash: {
+        const hash = new Hash();
+        this.forEachItem(() => hash.set(this.readString(), this.readString()));
+        return hash;
+      }
+      case TYPES.scores: {
+        const scores = new Scores();
+        this.forEachItem(() => scores.set(this.readString(), this.readDouble()));
+        return scores;
+      }
+      default:
+        throw new RdbError(`Unknown RDB encoding type ${type}`);
+    }
   }
 }
 
@@ -155,11 +175,11 @@ export function parseRdb(
     } else if (type === EXPIRES) until = reader.readTimestamp();
     else {
       const key = reader.readString();
-      put({ db, key, data: reader.data(type), ...(until === undefined ? {} : { until }) });
+      put({ db, key, data: reader.readValue(type), ...(until === undefined ? {} : { until }) });
       until = undefined;
     }
   }
   // Skip the checksum.
-  reader.readRaw(8);
+  reader.readRaw(CHECKSUM_BYTES);
   return { auxFields, end: reader.offset };
 }

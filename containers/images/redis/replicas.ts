@@ -23,13 +23,16 @@ export class RedisReplicas {
     return [...this.bySession.values()];
   }
 
-  /** `PSYNC`: does a partial resync from the replica's offset if possible, and a full resync otherwise. */
+  /**
+   * `PSYNC`: does a partial resync if possible, and a full resync otherwise. `id` is the replica's replication ID, or
+   * "?" if it has none. `position` is the offset of the first byte that the replica needs.
+   */
   handlePsync(session: RedisSession, id: string, position: number): void {
-    const { server } = this;
-    const { stream, log } = server;
+    const { stream, log } = this.server;
     const replica: RedisReplica = { session, port: session.replicaPort, acknowledged: position - 1 };
     const name = nameOf(replica);
     log("*", `Replica ${name} asks for synchronization`);
+
     const missed = stream.backlogSince(id, position);
     if (missed !== undefined) {
       session.send(`+CONTINUE ${stream.id}\r\n${missed}`);
@@ -38,25 +41,24 @@ export class RedisReplicas {
         `Partial resynchronization request from ${name} accepted. Sending ${missed.length} bytes of backlog starting from offset ${position}.`,
       );
     } else {
-      if (id === "?") log("*", `Full resync requested by replica ${name}`);
-      else if (id !== stream.id) {
-        const ours = `'${stream.id}' and '${stream.formerId}'`;
-        log(
-          "*",
-          `Partial resynchronization not accepted: Replication ID mismatch (Replica asked for '${id}', my replication IDs are ${ours})`,
-        );
-      } else
-        log(
-          "*",
-          `Unable to partial resync with replica ${name} for lack of backlog (Replica request was: ${position}).`,
-        );
+      log("*", this.explainFullResync(name, id, position));
       this.startFullResync(replica);
     }
+
     this.bySession.set(session, replica);
     session.onClose(() => {
       this.bySession.delete(session);
       log("*", `Connection with replica ${name} lost.`);
     });
+  }
+
+  private explainFullResync(replicaName: string, id: string, position: number): string {
+    const { stream } = this.server;
+    if (id === "?") return `Full resync requested by replica ${replicaName}`;
+    if (id === stream.id)
+      return `Unable to partial resync with replica ${replicaName} for lack of backlog (Replica request was: ${position}).`;
+    const ours = `'${stream.id}' and '${stream.formerId}'`;
+    return `Partial resynchronization not accepted: Replication ID mismatch (Replica asked for '${id}', my replication IDs are ${ours})`;
   }
 
   private startFullResync(replica: RedisReplica): void {
@@ -69,9 +71,12 @@ export class RedisReplicas {
       stream.hasBacklog = true;
       log("*", `Replication backlog created, my new replication IDs are '${stream.id}' and '${stream.formerId}'`);
     }
+
     stream.reselect();
     replica.acknowledged = stream.offset;
     replica.session.send(`+FULLRESYNC ${stream.id} ${stream.offset}\r\n${encode(disk.snapshot())}`);
+
+    // The snapshot is already sent. The child process only imitates the pid and log messages of a real transfer.
     log("*", "Starting BGSAVE for SYNC with target: replicas sockets");
     const pid = disk.runInChildProcess(
       "redis-rdb-to-slaves",

@@ -54,6 +54,17 @@ const UNQUEUED_COMMANDS = new Set(["EXEC", "DISCARD", "MULTI", "QUIT"]);
 const ALLOWED_WHEN_FULL =
   /^(?:DEL|UNLINK|FLUSH|EXPIRE|PEXPIRE|PERSIST|GETDEL|[LR]POP|LREM|LTRIM|HDEL|SREM|SPOP|ZREM|ZPOP)/;
 
+/** Looks up a command. Throws RedisError if it is unknown or not simulated. `args` are only quoted in that error. */
+function requireCommand(name: string, args: readonly string[]): RedisCommand {
+  const command = COMMANDS.get(name.toUpperCase());
+  if (command) return command;
+
+  const truncate = (word: string): string => word.slice(0, 128);
+  if (isRealCommand(name.toUpperCase())) throw unsimulatedError(truncate(name).toUpperCase());
+  const quotedArgs = args.map((arg) => `'${truncate(arg)}' `).join("");
+  throw new RedisError(`ERR unknown command '${truncate(name)}', with args beginning with: ${quotedArgs}`);
+}
+
 export class RedisServer {
   readonly runId = newId();
   readonly startedAt: number;
@@ -62,13 +73,15 @@ export class RedisServer {
   readonly stream = new ReplicationStream();
   readonly blockedClients: BlockedClients;
   readonly replicas = new RedisReplicas(this);
+  /** The connection to this server's master. `link.master` is set only on a replica. */
   readonly link: ReplicationLink;
   readonly disk: RedisDisk;
   readonly sessions = new Set<RedisSession>();
   /** The session that replays the AOF. */
   readonly loader: RedisSession;
-  /** Counts connections and commands. */
+  /** The number of connections accepted since the start. */
   connections = 0;
+  /** The number of commands received since the start. */
   commands = 0;
   /** How many commands exist. */
   readonly commandCount = COMMANDS.size;
@@ -103,6 +116,7 @@ export class RedisServer {
     return ownMajor > major || (ownMajor === major && ownMinor >= minor);
   };
 
+  /** The total number of changes to the data. */
   get changes(): number {
     return this.databases.reduce((sum, db) => sum + db.changes, 0);
   }
@@ -145,31 +159,27 @@ export class RedisServer {
   /** Runs a command. Throws RedisError. */
   run(session: RedisSession, argv: readonly string[]): RedisResult {
     const [name, ...args] = argv;
-    const command = COMMANDS.get(name.toUpperCase());
-    if (!command && isRealCommand(name.toUpperCase())) throw unsimulatedError(name.slice(0, 128).toUpperCase());
-    if (!command)
-      throw new RedisError(
-        `ERR unknown command '${name.slice(0, 128)}', with args beginning with: ${args.map((arg) => `'${arg.slice(0, 128)}' `).join("")}`,
-      );
+    const command = requireCommand(name, args);
     session.lastCommand = name.toLowerCase();
     if (args.length < command.min || args.length > command.max)
       throw new RedisError(`ERR wrong number of arguments for '${name.toLowerCase()}' command`);
-    // "open" commands need no authentication.
-    if (
-      command.kind !== "open" &&
-      !session.isMaster &&
-      !session.isAuthenticated &&
-      this.config.get("requirepass") !== ""
-    )
-      throw new RedisError("NOAUTH Authentication required.");
-    if (this.cluster && !session.isMaster) this.assertKeysAreLocal(this.cluster, command, session, args);
-    if (!session.isMaster && (command.kind === "writes" || command.name === "PING")) this.disk.assertWritable();
+    if (!session.isMaster) this.assertClientMayRun(session, command, args);
+
     if (session.queue && !UNQUEUED_COMMANDS.has(command.name)) {
       session.queue.push(argv);
       return new StatusReply("QUEUED");
     }
     const call: RedisCall = { db: this.databases[session.db], server: this, session };
     return command.kind === "writes" ? this.runWriteCommand(command, call, argv) : command.run(call, ...args);
+  }
+
+  /** Runs the checks that apply to ordinary clients, but not to commands from this server's master or from the AOF. */
+  private assertClientMayRun(session: RedisSession, command: RedisCommand, args: readonly string[]): void {
+    // "open" commands need no authentication.
+    if (command.kind !== "open" && !session.isAuthenticated && this.config.get("requirepass") !== "")
+      throw new RedisError("NOAUTH Authentication required.");
+    if (this.cluster) this.assertKeysAreLocal(this.cluster, command, session, args);
+    if (command.kind === "writes" || command.name === "PING") this.disk.assertWritable();
   }
 
   /** Throws a redirection error if another cluster node owns the command's keys. */
@@ -180,14 +190,14 @@ export class RedisServer {
     args: readonly string[],
   ): void {
     const { isAsking, isReading } = session;
+    // `ASKING` applies to only one command.
     session.isAsking = false;
-    const has = (key: string): boolean => this.databases[0].find(key) !== undefined;
     const error = findRedirection(view, {
       keys: extractKeys(command, args),
       isWrite: command.kind === "writes",
       isAsking,
       isReading,
-      hasKey: has,
+      hasKey: (key) => this.databases[0].find(key) !== undefined,
     });
     if (error !== undefined) throw new RedisError(error);
   }
@@ -198,9 +208,11 @@ export class RedisServer {
     if (this.link.master && !session.isMaster && this.config.get("replica-read-only") !== "no")
       throw new RedisError("READONLY You can't write against a read only replica.");
     if (!session.isMaster && !ALLOWED_WHEN_FULL.test(name)) this.evict();
+
     const changesBefore = this.changes;
     const reply = run(call, ...argv.slice(1));
     if (this.changes === changesBefore) return reply;
+
     // Commands from this server's master are not propagated here, because the replication link forwards them unchanged.
     if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? argv));
     this.blockedClients.retryAll();
@@ -224,13 +236,15 @@ export class RedisServer {
     if (this.dataSize <= max) return;
     const policy = this.config.get("maxmemory-policy");
     const evictableDatabases = policy === "noeviction" ? [] : this.databases;
-    for (const [dbIndex, db] of evictableDatabases.entries())
+    for (const [dbIndex, db] of evictableDatabases.entries()) {
       for (const [key, { until }] of db.entries()) {
         if (this.dataSize <= max) return;
+        // The `volatile-*` policies evict only keys that have an expiry time.
         if (policy.startsWith("volatile") && until === undefined) continue;
         db.drop(key);
         this.propagate(this.stream.encodeCommand(dbIndex, ["DEL", key]));
       }
+    }
     if (this.dataSize > max) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
   }
 }

@@ -31,6 +31,7 @@ export class SampleApiError extends Error {
 export interface SampleApiPath {
   readonly resource: SampleApiResource;
   readonly apiVersion: string;
+  /** Empty for a cluster-scoped resource, or for a list across all namespaces. */
   readonly namespace: string;
   readonly name: string;
 }
@@ -62,9 +63,10 @@ export class SampleObjectStore {
   private keyOf = ({ resource, namespace, name }: SampleApiPath): string => `${resource.name}/${namespace}/${name}`;
 
   private store(apiPath: SampleApiPath, object: ApiObject): ApiObject {
-    const kept = { ...object, metadata: { ...object.metadata, resourceVersion: String(++this.revision) } };
-    this.objects.set(this.keyOf(apiPath), kept);
-    return this.toVersion(apiPath, kept);
+    this.revision++;
+    const stored = { ...object, metadata: { ...object.metadata, resourceVersion: String(this.revision) } };
+    this.objects.set(this.keyOf(apiPath), stored);
+    return this.toVersion(apiPath, stored);
   }
 
   /** Returns a copy of the object with the request's apiVersion and kind. No fields are converted. */
@@ -98,23 +100,24 @@ export class SampleObjectStore {
 
   create(path: SampleApiPath, { metadata = {}, ...rest }: Partial<ApiObject>): ApiObject {
     const name = metadata.name ?? (metadata.generateName ? metadata.generateName + randomUUID().slice(0, 5) : "");
+    const apiPath = { ...path, name };
     if (name === "")
       throw statusError(
-        { ...path, name },
+        apiPath,
         422,
         "Invalid",
         "is invalid: metadata.name: Required value: name or generateName is required",
       );
-    const apiPath = { ...path, name };
     if (this.objects.has(this.keyOf(apiPath))) throw statusError(apiPath, 409, "AlreadyExists", "already exists");
+
     const generatedFields = {
       uid: randomUUID(),
       creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, ""),
     };
     const namespaceField = apiPath.resource.namespaced ? { namespace: apiPath.namespace } : {};
-    const empty = apiPath.resource.name === "flunders" ? { spec: {}, status: {} } : {};
+    const defaults = apiPath.resource.name === "flunders" ? { spec: {}, status: {} } : {};
     return this.store(apiPath, {
-      ...empty,
+      ...defaults,
       ...rest,
       metadata: { ...metadata, name, ...namespaceField, ...generatedFields },
     } as ApiObject);

@@ -43,12 +43,13 @@ function parseTransaction(text: string): BinlogTransaction {
   return { id: { origin: createHash("sha1").update(text).digest("base64"), sequence: 0 }, events: parsed };
 }
 
+/** The key under which the store's catalog, a key-value table, records the last executed transaction of an origin. */
 const executedKey = ({ origin, sequence }: Gtid): string => `${sequence > 0 ? "executed" : "unnumbered"}:${origin}`;
 
 export class SqlBinlog {
   /**
-   * The origins in the log, collected on first use. They reveal executed transactions with sequence 0, which may have
-   * no record in the catalog.
+   * The origins of all log entries, collected on first use. A transaction with sequence 0 may have no record in the
+   * catalog, so `hasExecuted` also looks for it here.
    */
   private loggedOrigins: Set<string> | undefined;
 
@@ -57,7 +58,10 @@ export class SqlBinlog {
     private readonly variables: ReadonlyMap<string, SqlScalar>,
   ) {}
 
-  /** The prefix that all of this server's origins share. It includes the server ID, because a cloned volume has the same UUID. */
+  /**
+   * The prefix that all of this server's origins share. It includes the server ID, because a server on a cloned volume
+   * has the same UUID.
+   */
   get originPrefix(): string {
     return `${this.variables.get("@@server_uuid")}/${this.variables.get("@@server_id")}/`;
   }
@@ -69,11 +73,14 @@ export class SqlBinlog {
 
   /** The position of the oldest entry. */
   start(): number {
-    return Number(this.store.reader.query("SELECT min(start) FROM log")[0][0] ?? LOG_START);
+    const [[oldestStart]] = this.store.reader.query("SELECT min(start) FROM log");
+    return Number(oldestStart ?? LOG_START);
   }
 
+  /** The position at which the next entry will be written. */
   end(): number {
-    return Number(this.store.reader.query("SELECT next FROM log ORDER BY start DESC LIMIT 1")[0]?.[0] ?? LOG_START);
+    const [lastRow] = this.store.reader.query("SELECT next FROM log ORDER BY start DESC LIMIT 1");
+    return Number(lastRow?.[0] ?? LOG_START);
   }
 
   entryAt(position: number): BinlogEntry | undefined {
@@ -107,7 +114,8 @@ export class SqlBinlog {
     const recorded = this.store.catalog().list<Gtid>("purged:");
     // Earlier mockube releases purged entries without recording them. In that case, require the oldest remaining entry,
     // because a replica that has it also has all earlier ones.
-    const oldest = recorded.length === 0 && this.start() > LOG_START && this.entryAt(this.start());
+    const hasUnrecordedPurge = recorded.length === 0 && this.start() > LOG_START;
+    const oldest = hasUnrecordedPurge ? this.entryAt(this.start()) : undefined;
     return oldest ? [oldest.id] : recorded;
   }
 

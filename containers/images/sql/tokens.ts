@@ -11,7 +11,10 @@ export interface SqlDialect {
 }
 
 export interface SqlToken {
-  /** The kind `open` is an unterminated string or comment. */
+  /**
+   * A `name` is a quoted identifier, and a `word` is a keyword or an unquoted identifier. `open` is the start of an
+   * unterminated string, name or comment.
+   */
   readonly kind: "comment" | "string" | "name" | "open" | "number" | "word" | "symbol" | "end";
   readonly text: string;
   /** The token's offset in the text. */
@@ -23,32 +26,34 @@ const quoted = (mark: string): string => `${mark}[^${mark}]*(?:${mark}${mark}[^$
 /** Like `quoted`, but also allows backslash escapes. */
 const escaped = (mark: string): string =>
   String.raw`${mark}[^${mark}\\]*(?:(?:\\[^]|${mark}${mark})[^${mark}\\]*)*${mark}`;
+
+/** The kinds of tokens, in the order in which the lexer tries them. */
 const KINDS = ["comment", "string", "name", "open", "number", "word", "symbol"] as const;
-/**
- * Builds a regular expression with one named group for each of `KINDS`. A dialect passes the first four patterns:
- * comment, string, quoted name and unterminated opening.
- */
-const buildLexer = (...dialectPatterns: readonly string[]): RegExp => {
-  const common = [
-    String.raw`(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?!\w)`,
-    String.raw`[\p{L}\w]+`,
-    String.raw`::|<=>|<>|[!<>:]=|\|\||@@|\S`,
-  ];
-  return new RegExp([...dialectPatterns, ...common].map((pattern, i) => `(?<${KINDS[i]}>${pattern})`).join("|"), "gu");
-};
-// MySQL executes the contents of comments that start with `/*!`.
-const MYSQL_LEXER = buildLexer(
-  String.raw`#.*|--(?!\S).*|/\*!\d*|\*/|/\*[^]*?\*/`,
-  `[nN]?${escaped("'")}|${escaped('"')}`,
-  quoted("`"),
-  "['\"`]|/\\*",
-);
-const POSTGRES_LEXER = buildLexer(
-  String.raw`--.*|/\*[^]*?\*/`,
-  String.raw`[nN]?${quoted("'")}|[eE]${escaped("'")}|(?<tag>\$\w*\$)[^]*?\k<tag>`,
-  quoted('"'),
-  String.raw`[eE]?'|"|/\*|\$\w*\$`,
-);
+
+/** Builds a regular expression with one named group for each of `KINDS`. */
+function buildLexer(dialectPatterns: Readonly<Record<"comment" | "string" | "name" | "open", string>>): RegExp {
+  const patterns = {
+    ...dialectPatterns,
+    number: String.raw`(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?!\w)`,
+    word: String.raw`[\p{L}\w]+`,
+    symbol: String.raw`::|<=>|<>|[!<>:]=|\|\||@@|\S`,
+  };
+  return new RegExp(KINDS.map((kind) => `(?<${kind}>${patterns[kind]})`).join("|"), "gu");
+}
+
+const MYSQL_LEXER = buildLexer({
+  // MySQL executes the contents of comments that start with `/*!`, so only their delimiters count as comments.
+  comment: String.raw`#.*|--(?!\S).*|/\*!\d*|\*/|/\*[^]*?\*/`,
+  string: `[nN]?${escaped("'")}|${escaped('"')}`,
+  name: quoted("`"),
+  open: "['\"`]|/\\*",
+});
+const POSTGRES_LEXER = buildLexer({
+  comment: String.raw`--.*|/\*[^]*?\*/`,
+  string: String.raw`[nN]?${quoted("'")}|[eE]${escaped("'")}|(?<tag>\$\w*\$)[^]*?\k<tag>`,
+  name: quoted('"'),
+  open: String.raw`[eE]?'|"|/\*|\$\w*\$`,
+});
 
 export function* tokenize(text: string, isPostgres: boolean): Generator<SqlToken> {
   for (const match of text.matchAll(isPostgres ? POSTGRES_LEXER : MYSQL_LEXER)) {
@@ -65,7 +70,17 @@ export const isAtLeast = (version: string, min: string): boolean =>
 const COMMON_ESCAPES = { n: "\n", t: "\t", r: "\r", b: "\b" };
 const MYSQL_ESCAPES: Readonly<Record<string, string>> = { ...COMMON_ESCAPES, "%": "\\%", _: "\\_" };
 const POSTGRES_ESCAPES: Readonly<Record<string, string>> = { ...COMMON_ESCAPES, f: "\f" };
-/** The first words of valid statements. A statement that starts otherwise is certainly wrong. */
+
+/** Decodes the backslash escapes and doubled quote marks in the contents of a string literal. */
+function decodeEscapes(contents: string, mark: string, escapes: Readonly<Record<string, string>>): string {
+  const escapeOrDoubledMark = mark === "'" ? /\\([\s\S])|''/g : /\\([\s\S])|""/g;
+  return contents.replace(escapeOrDoubledMark, (sequence, char = mark) => {
+    if (/[\dZxu]/.test(char)) return failAt(undefined, "notSimulated", `the escape sequence ${sequence}`);
+    return escapes[char] ?? char;
+  });
+}
+
+/** Matches the first words of valid statements. A statement that starts with other words is certainly invalid. */
 const COMMANDS =
   /^(?:\(|(?:ALTER|CREATE|DROP) (?!DATABASES|TABLES|TABEL)|ABORT|ANALYZE|BEGIN|CALL|CHANGE|CHECK\w*|CL[OU]\w+|COMM\w+|COPY|DEALLOCATE|DECLARE|DELETE|DESC\w*|DISCARD|DO|END|EXECUTE|EXPLAIN|FETCH|FLUSH|GRANT|HELP|IMPORT|(?:UN)?INSTALL|INSERT|KILL|LISTEN|LOAD|(?:UN)?LOCK|MERGE|NOTIFY|OPTIMIZE|PREPARE|PURGE|RE\w+|ROLLBACK|SAVEPOINT|SELECT|SET|SHOW|SHUTDOWN|START|STOP|TABLE|TRUNCATE|UPDATE|USE|VACUUM|VALUES|WITH|XA)\b/;
 
@@ -129,15 +144,14 @@ export class SqlTokens {
     if (kind !== "string" && kind !== "name") return text;
     // A dollar-quoted string of PostgreSQL, such as `$tag$text$tag$`.
     if (text[0] === "$") return text.replace(/^(\$\w*\$)([\s\S]*)\1$/, "$2");
+
     const mark = text.slice(-1);
     const inner = text.slice(text.indexOf(mark) + 1, -1);
-    if (kind === "name" || (this.dialect.isPostgres && !/^e/i.test(text))) return inner.replaceAll(mark + mark, mark);
-    const escapes = this.dialect.isPostgres ? POSTGRES_ESCAPES : MYSQL_ESCAPES;
-    return inner.replace(mark === "'" ? /\\([\s\S])|''/g : /\\([\s\S])|""/g, (sequence, char = mark) =>
-      /[\dZxu]/.test(char)
-        ? failAt(undefined, "notSimulated", `the escape sequence ${sequence}`)
-        : (escapes[char] ?? char),
-    );
+    const { isPostgres } = this.dialect;
+    // In PostgreSQL, only strings of the form `E'…'` have backslash escapes.
+    const allowsEscapes = kind === "string" && (!isPostgres || /^e/i.test(text));
+    if (!allowsEscapes) return inner.replaceAll(mark + mark, mark);
+    return decodeEscapes(inner, mark, isPostgres ? POSTGRES_ESCAPES : MYSQL_ESCAPES);
   }
 
   integer(): number {
@@ -175,14 +189,17 @@ export class SqlTokens {
   }
 
   /**
-   * Throws an error for an unexpected token. The grammar here is incomplete, so it reports a syntax error only if the statement is certainly invalid, and unknown syntax otherwise.
+   * Throws an error for an unexpected token. The grammar here is incomplete, so a syntax error is reported only if the
+   * statement is certainly invalid, or if the caller sets `isCertain`. Otherwise, the error says that the syntax is
+   * unknown.
    */
   unexpected(isCertain = false): never {
     const { kind, text, at } = this.peek();
     const firstWords = this.tokens.slice(0, 2).map((token) => token.text.toUpperCase());
-    const isIncomplete =
-      kind === "open" || kind === "end" || (this.key(-1) === "," && /^(?:\)|FROM)$/.test(this.key()));
+    const hasTrailingComma = this.key(-1) === "," && /^(?:\)|FROM)$/.test(this.key());
+    const isIncomplete = kind === "open" || kind === "end" || hasTrailingComma;
     const isInvalidSql = isCertain || isIncomplete || !COMMANDS.test(firstWords.join(" "));
+
     const postgresLocation = kind === "end" && !this.text.endsWith(";") ? "end of input" : `or near "${text || ";"}"`;
     const near = this.dialect.isPostgres ? postgresLocation : this.text.slice(at, at + 80);
     const line = this.text.slice(0, at).split("\n").length;

@@ -11,12 +11,13 @@ export interface WebRequest {
   readonly method: string;
   /** Path and query, as the client sent them. */
   readonly target: string;
-  /** The decoded path, with its first `/`. */
+  /** The decoded path, including its leading `/`. */
   readonly path: string;
   readonly query: URLSearchParams;
   readonly headers: IncomingHttpHeaders;
   /** The headers as the client sent them. */
   readonly fields: readonly (readonly [name: string, value: string])[];
+  /** The HTTP version, such as `1.1`. */
   readonly version: string;
   /** The client's address: `10.244.1.3`. */
   readonly client: string;
@@ -40,7 +41,6 @@ export const CLOSE_CONNECTION: WebResponse = {};
 /** Handles an HTTP request. Each call runs in a separate process, so that a slow response does not delay others. */
 export type WebHandler = (request: WebRequest, process: Process) => WebResponse | Promise<WebResponse>;
 
-/** The largest body of a request. */
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
 
 const decodeIfValid = (text: string): string => {
@@ -76,6 +76,7 @@ function readRequestBody(message: IncomingMessage): Promise<Buffer | undefined> 
 function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
   const { method = "GET", url = "/", headers, httpVersion } = message;
   const { remoteAddress = "127.0.0.1", remotePort = 0 } = message.socket;
+  // Split at the first `?` only.
   const [path = "", query = ""] = url.split(/\?(.*)/s, 2);
   return {
     method,
@@ -84,6 +85,7 @@ function toWebRequest(message: IncomingMessage, body: Buffer): WebRequest {
     query: new URLSearchParams(query),
     headers,
     get fields() {
+      // `rawHeaders` alternates between names and values.
       return message.rawHeaders.flatMap((name, i, all) => (i % 2 === 0 ? [[name, all[i + 1]] as const] : []));
     },
     version: httpVersion,
@@ -105,15 +107,45 @@ function send(response: ServerResponse, { status = 200, headers = {}, body = "" 
   response.end(bytes);
 }
 
+/** Handles a request in a child process of the server. */
+function respondInChildProcess(
+  process: Process,
+  handler: WebHandler,
+  message: IncomingMessage,
+  response: ServerResponse,
+): void {
+  const handleRequest = async (child: Process): Promise<number> => {
+    const pendingBody = readRequestBody(message);
+    const body = pendingBody instanceof Promise ? await child.until(pendingBody) : pendingBody;
+    const reply = body ? await handler(toWebRequest(message, body), child) : { status: 413 };
+    if (reply === CLOSE_CONNECTION) response.destroy();
+    else send(response, reply, child.now());
+    return 0;
+  };
+  const closeIfUnanswered = (): void => {
+    if (!response.headersSent) response.destroy();
+  };
+
+  try {
+    const { exited } = process.run({ args: process.args, program: handleRequest, supervisor: null });
+    process.background(exited.then(closeIfUnanswered));
+  } catch (error) {
+    if (error instanceof SystemError) send(response, { status: 503 }, process.now());
+    else if (error instanceof ProcessEnded) response.destroy();
+    else throw error;
+  }
+}
+
 interface WebServerOptions {
+  /** The certificate and key. If set, the server uses TLS. */
   readonly identity?: TlsIdentity | undefined;
   /** Also accept plaintext requests on a TLS port. */
   readonly isMixed?: boolean;
 }
 
 /**
- * Serves until the returned function is called, which also closes open connections. Throws SystemError EADDRINUSE or
- * TlsError.
+ * Serves until the returned function is called, which also closes open connections. The port "others" means every port
+ * that has no other listener. Throws SystemError EADDRINUSE or TlsError.
  */
 export function serveHttp(
   process: Process,
@@ -121,30 +153,11 @@ export function serveHttp(
   handler: WebHandler,
   { identity, isMixed }: WebServerOptions = {},
 ): () => void {
-  const server = createServer((message, response) => {
-    const handleRequest = async (child: Process): Promise<number> => {
-      const pendingBody = readRequestBody(message);
-      const body = pendingBody instanceof Promise ? await child.until(pendingBody) : pendingBody;
-      const reply = body ? await handler(toWebRequest(message, body), child) : { status: 413 };
-      if (reply === CLOSE_CONNECTION) response.destroy();
-      else send(response, reply, child.now());
-      return 0;
-    };
-    try {
-      const { exited } = process.run({ args: process.args, program: handleRequest, supervisor: null });
-      // Close the connection if the handler's process exits without responding.
-      process.background(exited.then(() => response.headersSent || response.destroy()));
-    } catch (error) {
-      if (error instanceof SystemError) send(response, { status: 503 }, process.now());
-      else if (error instanceof ProcessEnded) response.destroy();
-      else throw error;
-    }
-  });
+  const server = createServer((message, response) => respondInChildProcess(process, handler, message, response));
   server.keepAliveTimeout = 0;
   const acceptPlain = (connection: Duplex): void => void server.emit("connection", connection);
-  const onConnection = identity
-    ? createTlsAcceptor(identity, acceptPlain, isMixed ? acceptPlain : undefined)
-    : acceptPlain;
+  const onPlaintext = isMixed ? acceptPlain : undefined;
+  const onConnection = identity ? createTlsAcceptor(identity, acceptPlain, onPlaintext) : acceptPlain;
   return acceptConnections(process, port, onConnection);
 }
 
@@ -157,7 +170,8 @@ export async function serveUntilStopped(
 ): Promise<number> {
   const close = serveHttp(process, port, handler);
   try {
-    await trapStopSignals(process)();
+    const waitForStopSignal = trapStopSignals(process);
+    await waitForStopSignal();
     return exitCode;
   } finally {
     close();

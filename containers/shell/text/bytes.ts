@@ -19,6 +19,8 @@ export const fromBinaryString = (text: string): string => toBytes(text).toString
 export const MAX_VALUE_LENGTH = 64 * 1024 * 1024;
 
 const NEWLINE = 10;
+/** BufferedOutput writes its text once it is longer than this. */
+const FLUSH_THRESHOLD = 16_384;
 
 export interface Lines {
   /** The lines without newlines. */
@@ -41,6 +43,7 @@ export async function* lineBatches(process: Process, input: ProgramInput, termin
         memory.free();
         yield { lines, endsWithNewline: true };
       }
+
       const rest = text.slice(last + 1);
       if (rest === "") continue;
       partialLine.push(rest);
@@ -61,11 +64,12 @@ export function countLines(bytes: Uint8Array): number {
 
 /** Yields lines one at a time. It is simpler, but slower than reading batches. */
 export async function* eachLine(process: Process, input: ProgramInput, terminator?: string): AsyncGenerator<string> {
-  for await (const { lines } of lineBatches(process, input, terminator))
+  for await (const { lines } of lineBatches(process, input, terminator)) {
     for (const line of lines) {
       yield line;
       await process.turn();
     }
+  }
 }
 
 /** Prints the result of `transform` for each line, in batches for speed. */
@@ -92,7 +96,7 @@ export async function readLines(
   for await (const group of lineBatches(process, input, terminator)) {
     memory.grow(group.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
     for (const line of group.lines) lines.push(line);
-    ({ endsWithNewline } = group);
+    endsWithNewline = group.endsWithNewline;
   }
   return { lines, endsWithNewline };
 }
@@ -109,7 +113,7 @@ export class BufferedOutput {
   /** Buffers output. If that triggers a flush, returns a promise that the caller must await. */
   add(text: string): Promise<void> | undefined {
     this.text += text;
-    return this.text.length > 16_384 ? this.flush() : undefined;
+    return this.text.length > FLUSH_THRESHOLD ? this.flush() : undefined;
   }
 
   async flush(): Promise<void> {
@@ -130,8 +134,8 @@ export function requireInput(process: Process, path: string): ReturnType<typeof 
 }
 
 /**
- * Reads a script or patterns from `-e` and `-f`, or else from the first operand. Also returns the remaining operands.
- * Throws UsageError.
+ * Reads a script or patterns from `-e` and `-f`, or else from the first operand. Returns them as `lines`, and the
+ * remaining operands as `words`. Throws UsageError.
  */
 export async function readProgram(
   process: Process,

@@ -1,5 +1,5 @@
 /**
- * The pools of devices that a node can use. Pure. Source:
+ * Finds the pools of devices that a node can use, without side effects. Source:
  * k8s.io/dynamic-resource-allocation/structured/internal/incubating/pools_incubating.go.
  */
 import type { NodeSelector } from "../../../api/kinds/schema/api/core.v1.js";
@@ -61,14 +61,21 @@ function isInvalid(nodeSlices: readonly ResourceSlice[], poolSlices: readonly Re
     if (names.has(name)) return true;
     names.add(name);
   }
+
   const sets = new Map<string, v1.CounterSet>();
   for (const set of poolSlices.flatMap(({ spec }) => spec.sharedCounters ?? [])) {
     if (sets.has(set.name)) return true;
     sets.set(set.name, set);
   }
+
   const isUnknown = ({ counterSet, counters = {} }: v1.DeviceCounterConsumption): boolean =>
     Object.keys(counters).some((name) => sets.get(counterSet)?.counters?.[name] === undefined);
   return poolSlices.some(({ spec }) => spec.devices?.some((device) => device.consumesCounters?.some(isUnknown)));
+}
+
+function poolStateOf(nodeSlices: readonly ResourceSlice[], poolSlices: readonly ResourceSlice[]): DevicePool["state"] {
+  if (poolSlices.length !== nodeSlices[0].spec.pool.resourceSliceCount) return "incomplete";
+  return isInvalid(nodeSlices, poolSlices) ? "invalid" : "usable";
 }
 
 /**
@@ -87,22 +94,30 @@ function buildPool(
     if (published.some(({ spec }) => spec.pool.generation > pool.generation)) return undefined;
     poolSlices = published.filter(({ spec }) => spec.pool.generation === pool.generation);
   }
-  let state: DevicePool["state"];
-  if (poolSlices.length !== pool.resourceSliceCount) state = "incomplete";
-  else if (isInvalid(nodeSlices, poolSlices)) state = "invalid";
-  else state = "usable";
+
+  const state = poolStateOf(nodeSlices, poolSlices);
   const devices: DeviceCandidate[] = [];
   const devicePool: DevicePool = { driver, name: pool.name, state, devices, slices: poolSlices };
   if (state !== "usable") return devicePool;
-  for (const slice of [...nodeSlices].sort(byName))
-    for (const device of slice.spec.devices ?? [])
-      if (!slice.spec.perDeviceNodeSelection || selectsNode(device, node))
-        devices.push({ id: deviceId(driver, pool.name, device.name), device, slice, pool: devicePool });
+
+  // The devices are added last, because each one refers to its pool.
+  for (const slice of [...nodeSlices].sort(byName)) {
+    for (const device of slice.spec.devices ?? []) {
+      if (slice.spec.perDeviceNodeSelection && !selectsNode(device, node)) continue;
+      devices.push({ id: deviceId(driver, pool.name, device.name), device, slice, pool: devicePool });
+    }
+  }
   return devicePool;
 }
 
 const hasBindingConditions = (pool: DevicePool): boolean =>
   pool.devices.some(({ device }) => device.bindingConditions !== undefined);
+
+function comparePools(a: DevicePool, b: DevicePool): number {
+  if (hasBindingConditions(a) !== hasBindingConditions(b)) return hasBindingConditions(a) ? 1 : -1;
+  if (a.driver === b.driver) return a.name < b.name ? -1 : 1;
+  return a.driver < b.driver ? -1 : 1;
+}
 
 /** Collects the pools available to a node, sorted by driver and name. Pools with binding conditions come last. */
 export function gatherPools(node: SelectableNode, lister: SliceLister): readonly DevicePool[] {
@@ -113,16 +128,9 @@ export function gatherPools(node: SelectableNode, lister: SliceLister): readonly
     const key = `${driver}/${pool.name}`;
     const existing = slicesByPool.get(key);
     // Keep only the slices of each pool's newest generation.
-    const generationDifference = existing ? pool.generation - existing[0].spec.pool.generation : 1;
-    if (generationDifference > 0) slicesByPool.set(key, [slice]);
-    else if (generationDifference === 0) existing?.push(slice);
+    if (!existing || pool.generation > existing[0].spec.pool.generation) slicesByPool.set(key, [slice]);
+    else if (pool.generation === existing[0].spec.pool.generation) existing.push(slice);
   }
   const pools = [...slicesByPool.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
-  const byDriverAndName = (a: DevicePool, b: DevicePool): number => {
-    if (a.driver === b.driver) return a.name < b.name ? -1 : 1;
-    return a.driver < b.driver ? -1 : 1;
-  };
-  return pools.sort(
-    (a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)) || byDriverAndName(a, b),
-  );
+  return pools.sort(comparePools);
 }

@@ -140,6 +140,16 @@ function buildPersistentVolume(
   };
 }
 
+// These changes are passed to a VolumeWriter, which skips the write if they return undefined.
+const addExternalFinalizer = (volume: PersistentVolume): PersistentVolume | undefined =>
+  hasFinalizer(volume, EXTERNAL_FINALIZER) ? undefined : withFinalizer(volume, EXTERNAL_FINALIZER);
+const removeExternalFinalizer = (volume: PersistentVolume): PersistentVolume | undefined =>
+  hasFinalizer(volume, EXTERNAL_FINALIZER) ? withoutFinalizer(volume, EXTERNAL_FINALIZER) : undefined;
+const addCloningFinalizer = (claim: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
+  hasFinalizer(claim, CLONING_PROTECTION) ? undefined : withFinalizer(claim, CLONING_PROTECTION);
+const removeCloningFinalizer = (claim: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
+  hasFinalizer(claim, CLONING_PROTECTION) ? withoutFinalizer(claim, CLONING_PROTECTION) : undefined;
+
 export class ExternalProvisioner {
   private readonly client: Client;
   private readonly writer: VolumeWriter;
@@ -157,7 +167,7 @@ export class ExternalProvisioner {
     informers.volumes.addIndex(VOLUMES_BY_DISK, diskKeys);
   }
 
-  /** Drops the `mockube why` explanations for a deleted claim. */
+  /** Drops the `mockube why` explanations for a claim that was deleted or provisioned. */
   forgetClaim(key: string): void {
     this.notes.record(key);
   }
@@ -174,13 +184,15 @@ export class ExternalProvisioner {
   async syncClaim(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const claim = this.informers.claims.get(namespace, name);
-    if (claim?.metadata.deletionTimestamp) return this.releaseCloneSource(claim);
-    const storageClass = claim && this.informers.classes.get("", claimClass(claim));
-    const driver = claim && driverForClaim(this.drivers, claim, storageClass);
-    if (!claim || !storageClass || !driver) return;
+    if (!claim) return;
+    if (claim.metadata.deletionTimestamp) return this.releaseCloneSource(claim);
+
+    const storageClass = this.informers.classes.get("", claimClass(claim));
+    const driver = driverForClaim(this.drivers, claim, storageClass);
+    if (!storageClass || !driver) return;
     const volumeName = `pvc-${claim.metadata.uid}`;
     if (this.informers.volumes.get("", volumeName)) return;
-    const recorder = this.recorder(driver);
+
     // Only CSI drivers support block volumes. Return without throwing, so that the claim is not retried.
     // Source: canProvision.
     if (claim.spec.volumeMode === "Block" && !driver.isCsi)
@@ -188,23 +200,18 @@ export class ExternalProvisioner {
     const selectedNode = annotation(claim, SELECTED_NODE);
     if (selectedNode && !this.informers.nodes.get("", selectedNode))
       return this.reschedule(claim, driver, selectedNode);
-    recorder.event(
-      asClaim(claim),
-      "Normal",
-      "Provisioning",
-      `External provisioner is provisioning volume for claim "${key}"`,
-    );
+
+    const recorder = this.recorder(driver);
+    const reportProgress = (reason: string, message: string): void =>
+      recorder.event(asClaim(claim), "Normal", reason, message);
+    reportProgress("Provisioning", `External provisioner is provisioning volume for claim "${key}"`);
     const dataSource = dataSourceOf(claim);
     if (dataSource && hasPopulator(claim)) {
-      recorder.event(
-        asClaim(claim),
-        "Normal",
-        "Provisioning",
-        "Assuming an external populator will provision the volume",
-      );
+      reportProgress("Provisioning", "Assuming an external populator will provision the volume");
       this.notes.record(key, [explainPopulatorWait(claim, dataSource)]);
       return;
     }
+
     try {
       await this.provision(claim, storageClass, driver, volumeName);
     } catch (error) {
@@ -213,8 +220,8 @@ export class ExternalProvisioner {
       this.reportFailure(claim, driver, errorMessage(error), prefix);
       throw error;
     }
-    this.notes.record(key);
-    recorder.event(asClaim(claim), "Normal", "ProvisioningSucceeded", `Successfully provisioned volume ${volumeName}`);
+    this.forgetClaim(key);
+    reportProgress("ProvisioningSucceeded", `Successfully provisioned volume ${volumeName}`);
   }
 
   private reportFailure(claim: PersistentVolumeClaim, driver: VolumeDriver, cause: string, prefix = ""): void {
@@ -228,8 +235,9 @@ export class ExternalProvisioner {
    */
   private async reschedule(claim: PersistentVolumeClaim, driver: VolumeDriver, node: string): Promise<void> {
     // Ask the API server, because the informer may lag or show only this process's nodes.
-    if (await this.client.resource(NODES).get("", node).catch(ignoreErrors(isNotFound)))
-      throw new Error(`node "${node}" is not known to this provisioner`);
+    const existingNode = await this.client.resource(NODES).get("", node).catch(ignoreErrors(isNotFound));
+    if (existingNode) throw new Error(`node "${node}" is not known to this provisioner`);
+
     this.recorder(driver).event(asClaim(claim), "Warning", "ProvisioningFailed", `node "${node}" not found`);
     await this.writer.claim(claim, (current) => {
       const { [SELECTED_NODE]: selectedNode, ...annotations } = current.metadata.annotations ?? {};
@@ -249,6 +257,7 @@ export class ExternalProvisioner {
   ): Promise<void> {
     const unsupported = unsupportedFeatureError(claim, driver);
     if (unsupported !== undefined) throw new Error(unsupported);
+
     const { nodes } = this.informers;
     const selectedNode = annotation(claim, SELECTED_NODE);
     const chosenNode = selectedNode ? nodes.get("", selectedNode) : chooseNode(claim, storageClass, nodes.list());
@@ -257,6 +266,7 @@ export class ExternalProvisioner {
       ? readSidecarParameters(storageClass.parameters ?? {}, name, claim)
       : undefined;
     if (sidecarParameters?.provisionerSecret) await requireSecret(this.client, sidecarParameters.provisionerSecret);
+
     const request: ProvisionRequest = {
       claim,
       storageClass,
@@ -284,26 +294,24 @@ export class ExternalProvisioner {
     const dataSource = dataSourceOf(claim);
     if (!dataSource) return undefined;
     const { claims, volumes } = this.informers;
-    const sourceClaim =
-      dataSource.kind === "VolumeSnapshot" ? undefined : claims.get(claim.metadata.namespace ?? "", dataSource.name);
+
+    let sourceClaim: PersistentVolumeClaim | undefined;
     let source: ContentSource;
     try {
-      source =
-        dataSource.kind === "VolumeSnapshot"
-          ? await this.resolveSnapshotSource(claim, storageClass, dataSource.name)
-          : requireCloneSource(claim, storageClass, {
-              claim: sourceClaim,
-              volume: sourceClaim?.spec.volumeName ? volumes.get("", sourceClaim.spec.volumeName) : undefined,
-            });
+      if (dataSource.kind === "VolumeSnapshot") {
+        source = await this.resolveSnapshotSource(claim, storageClass, dataSource.name);
+      } else {
+        sourceClaim = claims.get(claim.metadata.namespace ?? "", dataSource.name);
+        const volume = sourceClaim?.spec.volumeName ? volumes.get("", sourceClaim.spec.volumeName) : undefined;
+        source = requireCloneSource(claim, storageClass, { claim: sourceClaim, volume });
+      }
     } catch (error) {
       throw new Error(
         `error getting handle for DataSource Type ${dataSource.kind} by Name ${dataSource.name}: ${errorMessage(error)}`,
       );
     }
-    if (sourceClaim)
-      await this.writer.claim(sourceClaim, (current) =>
-        hasFinalizer(current, CLONING_PROTECTION) ? undefined : withFinalizer(current, CLONING_PROTECTION),
-      );
+
+    if (sourceClaim) await this.writer.claim(sourceClaim, addCloningFinalizer);
     return source;
   }
 
@@ -337,11 +345,7 @@ export class ExternalProvisioner {
       sourceKey("PersistentVolumeClaim", keyOf(claim)),
     );
     if (pendingClone) throw new Error(`PVC '${pendingClone.metadata.name}' is in 'Pending' state, cloning in progress`);
-    await this.writer
-      .claim(claim, (current) =>
-        hasFinalizer(current, CLONING_PROTECTION) ? withoutFinalizer(current, CLONING_PROTECTION) : undefined,
-      )
-      .catch(ignoreErrors(isNotFound));
+    await this.writer.claim(claim, removeCloningFinalizer).catch(ignoreErrors(isNotFound));
   }
 
   /**
@@ -368,6 +372,7 @@ export class ExternalProvisioner {
     const driver = volume && driverForVolume(this.drivers, volume);
     if (!volume || !driver) return;
     await this.syncFinalizer(volume, driver);
+
     const current = this.informers.volumes.get("", name);
     if (!current || !shouldDelete(current, driver)) return;
     const { volumes, attachments } = this.informers;
@@ -379,6 +384,7 @@ export class ExternalProvisioner {
       this.recorder(driver).event(asVolume(current), "Warning", "VolumeFailedDelete", blocker);
       return { requeueAfterMs: DELETE_RETRY_MS, periodic: "periodic" };
     }
+
     try {
       await driver.delete(current);
       await this.client.resource(VOLUMES).delete("", name, { preconditions: { uid: current.metadata.uid } });
@@ -398,13 +404,8 @@ export class ExternalProvisioner {
     if (!driver.isCsi) return;
     const isProtected = hasFinalizer(volume, EXTERNAL_FINALIZER);
     const needsProtection = volume.spec.persistentVolumeReclaimPolicy === "Delete";
+    const isBoundAndLive = volume.status?.phase === "Bound" && !volume.metadata.deletionTimestamp;
     if (isProtected && !needsProtection) await this.writer.volume(volume, removeExternalFinalizer);
-    else if (!isProtected && needsProtection && !volume.metadata.deletionTimestamp && volume.status?.phase === "Bound")
-      await this.writer.volume(volume, (current) =>
-        hasFinalizer(current, EXTERNAL_FINALIZER) ? undefined : withFinalizer(current, EXTERNAL_FINALIZER),
-      );
+    else if (!isProtected && needsProtection && isBoundAndLive) await this.writer.volume(volume, addExternalFinalizer);
   }
 }
-
-const removeExternalFinalizer = (volume: PersistentVolume): PersistentVolume | undefined =>
-  hasFinalizer(volume, EXTERNAL_FINALIZER) ? withoutFinalizer(volume, EXTERNAL_FINALIZER) : undefined;

@@ -1,6 +1,6 @@
 /**
- * Resolves and validates a claim's data source. Pure. Source: external-provisioner pkg/controller/controller.go,
- * prepareProvision.
+ * Resolves and validates a claim's data source, without side effects. Source: external-provisioner
+ * pkg/controller/controller.go, prepareProvision.
  */
 import type { TypedLocalObjectReference } from "../../../api/kinds/schema/api/core.v1.js";
 import { amount } from "../amount.js";
@@ -36,12 +36,13 @@ export const hasPopulator = (claim: PersistentVolumeClaim): boolean => {
 /** Returns an error message if the claim needs a feature that the driver lacks. Source: checkDriverCapabilities. */
 export function unsupportedFeatureError(claim: PersistentVolumeClaim, driver: VolumeDriver): string | undefined {
   const source = dataSourceOf(claim);
-  if (!driver.isCsi)
+  if (!driver.isCsi) {
+    if (!source) return undefined;
     // Reject a data source, with the message from pv_controller.go. Real non-CSI provisioners ignore it, and create an
     // empty volume that could be mistaken for a copy.
-    return (
-      source && `plugin "${driver.name}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`
-    );
+    return `plugin "${driver.name}" is not a CSI plugin. Only CSI plugin can provision a claim with a datasource`;
+  }
+
   if (source?.kind === "VolumeSnapshot") {
     if (source.apiGroup !== SNAPSHOT_GROUP)
       return `the PVC source does not belong to the right APIGroup. Expected ${SNAPSHOT_GROUP}, Got ${source.apiGroup ?? ""}`;
@@ -49,6 +50,7 @@ export function unsupportedFeatureError(claim: PersistentVolumeClaim, driver: Vo
       return "CSI driver does not support snapshot restore: controller CREATE_DELETE_SNAPSHOT capability is not reported";
   } else if (source && !driver.clones)
     return "CSI driver does not support clone operations: controller CLONE_VOLUME capability is not reported";
+
   if (claim.spec.volumeAttributesClassName && !driver.modify)
     return "CSI driver does not support VolumeAttributesClass: controller MODIFY_VOLUME capability is not reported";
   return claim.spec.selector ? "claim Selector is not supported" : undefined;
@@ -83,12 +85,14 @@ export function requireCloneSource(
   if (sourceClaim.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
   if (sourceClaim.spec.storageClassName === undefined)
     throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
+
   const requestedBytes = bytesOf(claim);
   const sourceBytes = bytesOf(sourceClaim);
   if (requestedBytes < sourceBytes)
     throw new Error(
       `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${requestedBytes} but source is ${sourceBytes}`,
     );
+
   const isUsable =
     volume?.spec.csi?.driver === provisioner &&
     volume.status?.phase === "Bound" &&
@@ -126,15 +130,18 @@ export function requireSnapshotSource(
     throw new Error(
       `snapshotcontent ${contentName} for snapshot ${name} is not handled by CSI driver of StorageClass ${metadata.name}`,
     );
+
   if (!snapshot.status?.readyToUse) throw new Error(`snapshot ${name} is not Ready`);
   const handle = content.status?.snapshotHandle;
   if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
+
   const requestedBytes = bytesOf(claim);
   const sourceBytes = Math.ceil(amount(snapshot.status.restoreSize));
   if (requestedBytes < sourceBytes)
     throw new Error(
       `requested volume size ${requestedBytes} is less than the size ${sourceBytes} for the source snapshot ${name}`,
     );
+
   const modeError = modeChangeError(claim, content);
   if (modeError !== undefined)
     throw new Error(
@@ -152,6 +159,7 @@ function modeChangeError(
   const allowed = metadata.annotations?.[ALLOW_MODE_CHANGE];
   if (allowed === undefined)
     return `${ALLOW_MODE_CHANGE} annotation is not present on snapshotcontent ${metadata.name}`;
+  // These are the spellings that Go's strconv.ParseBool accepts.
   if (/^(1|t|T|TRUE|true|True)$/.test(allowed)) return undefined;
   if (/^(0|f|F|FALSE|false|False)$/.test(allowed))
     return `${ALLOW_MODE_CHANGE} is set to false on snapshotcontent ${metadata.name}`;

@@ -9,6 +9,7 @@ import { SNAPSHOT_GROUP } from "./api.js";
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
+/** Builds a CEL validation rule. */
 const rule = (message: string, expression: string): object => ({ message, rule: expression });
 const stringSchema = (description: string, ...rules: readonly object[]): JsonSchema => ({
   type: "string",
@@ -176,8 +177,8 @@ interface SnapshotKind {
   readonly scope: "Namespaced" | "Cluster";
   readonly properties: Readonly<Record<string, JsonSchema>>;
   readonly required: readonly string[];
-  /** Names, types and paths of the columns. */
-  readonly columns: readonly (readonly [string, string, string])[];
+  /** The columns that `kubectl get` prints, apart from Age. */
+  readonly columns: readonly (readonly [name: string, type: string, jsonPath: string])[];
   /** The external-snapshotter pull request that the `api-approved.kubernetes.io` annotation links to. */
   readonly approvalPullRequest: number;
 }

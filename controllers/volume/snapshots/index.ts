@@ -40,8 +40,11 @@ export function runSnapshotsWhileServed(
     if (!isServed(SNAPSHOTS) || !isServed(SNAPSHOT_CONTENTS)) {
       running?.stop();
       running = undefined;
-    } else if (isServed(SNAPSHOT_CLASSES)) running ??= start(ctx, options, notes);
-    // If only the class CRD is missing, running controllers continue, so that snapshots can still be deleted.
+      return;
+    }
+    // The class CRD is only needed to start. If it is removed later, the controllers keep running, so that snapshots
+    // can still be deleted.
+    if (isServed(SNAPSHOT_CLASSES)) running ??= start(ctx, options, notes);
   };
   const unsubscribe = served.onChange?.(startOrStop);
   startOrStop();
@@ -75,11 +78,13 @@ function start(
     workers: 8,
     reconcile: (key) => snapshotter.sync(key),
   });
+
   // `spec` may be missing if the user's CRD does not require it, and an index function must not throw.
   informers.snapshots.addIndex(SNAPSHOTS_BY_CLAIM, ({ metadata, spec }) => {
     const claim = spec?.source?.persistentVolumeClaimName;
     return claim === undefined ? [] : [`${metadata.namespace}/${claim}`];
   });
+
   const onContent = ({ metadata, spec }: VolumeSnapshotContent): void => {
     contentQueue.add(metadata.name ?? "");
     const ref = spec?.volumeSnapshotRef;
@@ -88,7 +93,8 @@ function start(
   const onSnapshot = (snapshot: VolumeSnapshot, old?: VolumeSnapshot): void => {
     snapshotQueue.add(keyOf(snapshot));
     // When a snapshot becomes ready, provision the claims that are waiting to be restored from it.
-    if (!snapshot.status?.readyToUse || old?.status?.readyToUse) return;
+    const becameReady = snapshot.status?.readyToUse && !old?.status?.readyToUse;
+    if (!becameReady) return;
     for (const claim of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", keyOf(snapshot))))
       provision(keyOf(claim));
   };
@@ -102,9 +108,21 @@ function start(
     const source = dataSourceOf(claim);
     if (source?.kind === "VolumeSnapshot") snapshotQueue.add(`${claim.metadata.namespace}/${source.name}`);
   };
+  /** Retries unready snapshots and contents, because they may have been waiting for the new class. */
+  const onClassAdded = (): void => {
+    for (const snapshot of informers.snapshots.list()) {
+      if (!snapshot.status?.readyToUse) snapshotQueue.add(keyOf(snapshot));
+    }
+    for (const { metadata, status } of informers.contents.list()) {
+      if (!status?.readyToUse) contentQueue.add(metadata.name ?? "");
+    }
+  };
+
   return stoppable(
     claims.handle({
-      update: (claim, old) => claim.status?.phase !== old.status?.phase && onClaim(claim),
+      update(claim, old) {
+        if (claim.status?.phase !== old.status?.phase) onClaim(claim);
+      },
       delete: onClaim,
     }),
     informers.snapshots.handle({
@@ -113,15 +131,7 @@ function start(
       delete: (snapshot) => snapshotQueue.add(keyOf(snapshot)),
     }),
     informers.contents.handle({ add: onContent, update: onContent, delete: onContent }),
-    // Retry unready snapshots and contents when a class is created, because they may have been waiting for it.
-    informers.classes.handle({
-      add() {
-        for (const snapshot of informers.snapshots.list())
-          if (!snapshot.status?.readyToUse) snapshotQueue.add(keyOf(snapshot));
-        for (const { metadata, status } of informers.contents.list())
-          if (!status?.readyToUse) contentQueue.add(metadata.name ?? "");
-      },
-    }),
+    informers.classes.handle({ add: onClassAdded }),
     snapshotQueue.stop,
     contentQueue.stop,
   );

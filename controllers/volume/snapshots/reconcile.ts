@@ -62,21 +62,26 @@ export class SnapshotBinder {
     const { namespace, name } = splitKey(key);
     const snapshot = this.informers.snapshots.get(namespace, name);
     const action = snapshot && planSnapshot(snapshot, this.planInput(snapshot));
-    const failureMessage = action && (action.do === "fail" || action.do === "wait") ? action.event.message : undefined;
-    const statement =
-      failureMessage === undefined
-        ? undefined
-        : {
-            about: { kind: "VolumeSnapshot", namespace, name },
-            state: say`is not done`,
-            because: verbatim(failureMessage),
-          };
-    this.notes.record(key, statement && [statement]);
+    const failureMessage = action?.do === "fail" || action?.do === "wait" ? action.event.message : undefined;
+    this.recordExplanation(key, failureMessage);
     if (!snapshot || !action || action.do === "nothing") return undefined;
+
     await this.applyAction(snapshot, action).catch(ignoreErrors(isNotFound));
+    // Throwing makes the queue retry with backoff.
     if (failureMessage !== undefined) throw new Error(failureMessage);
     // A change to a claim's finalizers does not enqueue the snapshot, so requeue it here.
     return action.do === "protect-claim" || action.do === "release-claim" ? { requeueAfterMs: 0 } : undefined;
+  }
+
+  /** Records for `mockube why` what blocks a snapshot, or clears that record if nothing does. */
+  private recordExplanation(key: string, failureMessage: string | undefined): void {
+    if (failureMessage === undefined) {
+      this.notes.record(key);
+      return;
+    }
+    const { namespace, name } = splitKey(key);
+    const about = { kind: "VolumeSnapshot", namespace, name };
+    this.notes.record(key, [{ about, state: say`is not done`, because: verbatim(failureMessage) }]);
   }
 
   private planInput({ metadata: { namespace, name } }: VolumeSnapshot): SnapshotPlanInput {

@@ -33,12 +33,13 @@ export class Snapshotter {
     const snapshotClass = className === undefined ? undefined : this.informers.classes.get("", className);
     const action = planContentStep(content, { hasDriver: storage !== undefined, snapshotClass });
     if (action.do === "nothing") return;
+
     try {
       await this.applyAction(content, action, storage);
     } catch (error) {
       if (isNotFound(error)) return;
-      if (action.do !== "delete") await this.recordFailure(content, errorMessage(error));
-      else this.recordWarning(content, "SnapshotDeleteError", "Failed to delete snapshot");
+      if (action.do === "delete") this.recordWarning(content, "SnapshotDeleteError", "Failed to delete snapshot");
+      else await this.recordFailure(content, errorMessage(error));
       throw error;
     }
   }
@@ -57,11 +58,11 @@ export class Snapshotter {
         return;
       case "fail":
         throw new Error(action.error);
-      case "take":
-        return this.markReady(
-          content,
-          await this.takeSnapshot(content, action.volumeHandle, action.parameters, storage),
-        );
+      case "take": {
+        const taken = await this.takeSnapshot(content, action.volumeHandle, action.parameters, storage);
+        if (taken) await this.markReady(content, taken);
+        return;
+      }
       case "find": {
         const found = await storage?.find(action.snapshotHandle);
         if (found) return this.markReady(content, found);
@@ -101,14 +102,8 @@ export class Snapshotter {
     }
   }
 
-  private async markReady(content: VolumeSnapshotContent, taken: TakenSnapshot | undefined): Promise<void> {
-    if (taken)
-      await modifyIfSameUid(
-        this.contents,
-        content,
-        (current) => ({ ...current, status: readyStatus(taken) }),
-        "status",
-      );
+  private async markReady(content: VolumeSnapshotContent, taken: TakenSnapshot): Promise<void> {
+    await modifyIfSameUid(this.contents, content, (current) => ({ ...current, status: readyStatus(taken) }), "status");
   }
 
   /** Records an error, unless the status already has it. Source: updateContentErrorStatusWithEvent. */

@@ -40,13 +40,18 @@ async function list<T = ApiObject>(api: ClusterApi, kinds: (keyof typeof PATHS)[
   return (await Promise.all(lists)).flat();
 }
 
+/**
+ * Lists the pods that belong to an object: the pod itself, those that a Service selects, or those that a workload
+ * controls.
+ */
 async function listPods(object: ApiObject, api: ClusterApi): Promise<Pod[]> {
   if (object.kind === "Pod") return [object as Pod];
   const { namespace, uid } = object.metadata;
   if (!namespace) return [];
   const pods = await list<Pod>(api, ["Pod"], namespace);
   if (object.kind === "Service") return selectedPods(object as Service, pods);
-  return controlledPods(uid, pods, object.kind === "Deployment" ? await list(api, ["ReplicaSet"], namespace) : []);
+  const replicaSets = object.kind === "Deployment" ? await list(api, ["ReplicaSet"], namespace) : [];
+  return controlledPods(uid, pods, replicaSets);
 }
 
 /**
@@ -82,10 +87,15 @@ const DAY_MS = 86_400_000;
 export function dailyTime(text: string): string {
   const schedule = parseSchedule(text);
   const start = Date.UTC(2024, 0, 1);
-  const firstRun = schedule.next(start - 1000) ?? Number.POSITIVE_INFINITY;
-  if (firstRun >= start + DAY_MS) return "";
+  // Search from one second before midnight, so that a run at 00:00 is found.
+  const firstRun = schedule.next(start - 1000);
+  if (firstRun === undefined || firstRun >= start + DAY_MS) return "";
+
   // Check four years, so that a leap day is included.
-  for (let at = firstRun; at < start + 4 * 366 * DAY_MS; at += DAY_MS) if (schedule.next(at) !== at + DAY_MS) return "";
+  const end = start + 4 * 366 * DAY_MS;
+  for (let at = firstRun; at < end; at += DAY_MS) {
+    if (schedule.next(at) !== at + DAY_MS) return "";
+  }
   // Take HH:MM from the ISO timestamp.
   return new Date(firstRun).toISOString().slice(11, 16);
 }

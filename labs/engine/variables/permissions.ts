@@ -1,4 +1,4 @@
-/** Finds the RBAC permissions that a cluster grants in addition to its defaults. Pure. */
+/** Finds the RBAC permissions that a cluster grants in addition to its defaults, without side effects. */
 
 import type { RbacObject } from "../../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
@@ -34,15 +34,16 @@ function expandActions(rules: readonly PolicyRule[]): string[] {
   const actions: string[] = [];
   for (const { verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } of rules) {
     const nameSuffixes = resourceNames.length > 0 ? resourceNames.map((name) => ` ${name}`) : [""];
-    const count =
-      (verbs?.length ?? 0) * (apiGroups.length * resources.length * nameSuffixes.length + nonResourceURLs.length);
-    if (actions.length + count > MAX_ACTIONS) return EVERYTHING;
+    const targetCount = apiGroups.length * resources.length * nameSuffixes.length + nonResourceURLs.length;
+    if (actions.length + (verbs?.length ?? 0) * targetCount > MAX_ACTIONS) return EVERYTHING;
+
     // Each target has the form `resource[.group][ name]`.
     const targets = apiGroups.flatMap((group) =>
       resources.flatMap((resource) => nameSuffixes.map((name) => `${resource}${group && `.${group}`}${name}`)),
     );
-    for (const verb of verbs ?? [])
+    for (const verb of verbs ?? []) {
       for (const target of [...targets, ...nonResourceURLs]) actions.push(`${verb} ${target}`);
+    }
   }
   return actions;
 }
@@ -53,7 +54,7 @@ function subjectName({ kind, name, namespace }: Subject, bindingNamespace = ""):
 }
 
 function collectGrants(objects: readonly RbacObject[]): GrantedPermissions[] {
-  const rules = new Map(
+  const rulesByRole = new Map(
     objects.map(({ kind, metadata, rules }) => [`${metadata.namespace ?? ""}/${kind}/${metadata.name}`, rules]),
   );
   return objects.flatMap((object) => {
@@ -61,10 +62,8 @@ function collectGrants(objects: readonly RbacObject[]): GrantedPermissions[] {
     if (!roleRef || subjects.length === 0) return [];
     const { namespace } = object.metadata;
     const role = `${roleRef.kind}/${roleRef.name}`;
-    const roleRules = rules.get(`${roleRef.kind === "Role" ? namespace : ""}/${role}`) as
-      | PolicyRule[]
-      | null
-      | undefined;
+    const roleNamespace = roleRef.kind === "Role" ? namespace : "";
+    const roleRules = rulesByRole.get(`${roleNamespace}/${role}`) as PolicyRule[] | null | undefined;
     const actions = expandActions(roleRules ?? []);
     return subjects.map((subject) => ({
       subject: subjectName(subject, namespace),
@@ -79,13 +78,11 @@ function collectGrants(objects: readonly RbacObject[]): GrantedPermissions[] {
 export function addedPermissions(objects: readonly RbacObject[]): GrantedPermissions[] {
   const grantCount = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
   if (grantCount > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
+
   const grantKey = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
-  const defaultActionsByGrant = new Map(
-    collectGrants(bootstrapPolicy(getRelease(NEWEST_VERSION))).map((grant) => [
-      grantKey(grant),
-      new Set(grant.actions),
-    ]),
-  );
+  const defaultGrants = collectGrants(bootstrapPolicy(getRelease(NEWEST_VERSION)));
+  const defaultActionsByGrant = new Map(defaultGrants.map((grant) => [grantKey(grant), new Set(grant.actions)]));
+
   return collectGrants(objects).flatMap((grant) => {
     // Ignore control plane components, whose default roles vary between Kubernetes versions.
     if (grant.role.includes("/system:") && CONTROL_PLANE_SUBJECT.test(grant.subject)) return [];

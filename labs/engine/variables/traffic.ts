@@ -3,7 +3,7 @@
  * because existing pods alone might not reveal an overly broad rule.
  */
 import type { ApiObject } from "../../../api/kinds/object.js";
-import type { NetworkPolicyPeer } from "../../../api/kinds/schema/api/networking.v1.js";
+import type { NetworkPolicyPeer, NetworkPolicyPort } from "../../../api/kinds/schema/api/networking.v1.js";
 import type { Pod } from "../../../client/api.js";
 import { findBlockingPolicy, type NetworkPolicy, type PolicyPeer } from "../../../kubelet/policies/plan.js";
 import { namedPort } from "./workloads.js";
@@ -26,10 +26,21 @@ interface TrafficCluster {
   readonly policies: readonly NetworkPolicy[];
 }
 
+type TrafficDirection = "ingress" | "egress";
+type LabelsByNamespace = ReadonlyMap<string, Readonly<Record<string, string>>>;
+
+/** An ingress or egress rule of a NetworkPolicy. */
+interface SampledPolicyRule {
+  readonly peers: readonly NetworkPolicyPeer[];
+  readonly ports: readonly NetworkPolicyPort[];
+}
+
 /** A made-up namespace name and label value for hypothetical pods. */
 const HYPOTHETICAL_NAME = "other";
 /** Sample addresses from a range reserved for documentation, so that no real pod has them. */
-const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
+const OUTSIDE_ADDRESS = "203.0.113.1";
+const NEW_POD_ADDRESS = "203.0.113.2";
+const PROTOCOLS = ["TCP", "UDP", "SCTP"] as const;
 /** The ports to try: DNS, HTTP, and a high port that stands for any port not named in a rule. */
 const BASE_PORTS = [53, 80, 64_999];
 /**
@@ -46,10 +57,85 @@ const sample = <T>(values: readonly T[]): T[] =>
 /** Returns the smallest sets of labels that a peer's pod selector matches. */
 function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[] {
   let sets = [{ ...podSelector?.matchLabels }];
-  for (const { key, operator, values = [HYPOTHETICAL_NAME] } of podSelector?.matchExpressions ?? [])
-    if (operator === "In" || operator === "Exists")
-      sets = sample(sets.flatMap((labels) => values.map((value) => ({ [key]: value, ...labels }))));
+  for (const { key, operator, values = [HYPOTHETICAL_NAME] } of podSelector?.matchExpressions ?? []) {
+    // The other operators, NotIn and DoesNotExist, require no label.
+    if (operator !== "In" && operator !== "Exists") continue;
+    sets = sample(sets.flatMap((labels) => values.map((value) => ({ [key]: value, ...labels }))));
+  }
   return sets;
+}
+
+/** Describes a pod for policy evaluation. Without `pod`, the peer is a hypothetical pod. */
+const createPeer = (
+  labelsByNamespace: LabelsByNamespace,
+  namespace: string,
+  labels: Readonly<Record<string, string>>,
+  pod?: Pod,
+): PolicyPeer => ({
+  address: pod?.status?.podIP ?? NEW_POD_ADDRESS,
+  pod: {
+    namespace,
+    labels,
+    name: pod?.metadata.name ?? "",
+    nodeAddress: undefined,
+    namespaceLabels: labelsByNamespace.get(namespace) ?? { "kubernetes.io/metadata.name": namespace },
+    port: (name, protocol) => pod && namedPort(pod, name, protocol),
+  },
+});
+
+/** Returns peers for up to `limit` pods that have an IP address and are not terminating. */
+function sampleLivePods(pods: readonly Pod[], limit: number, labelsByNamespace: LabelsByNamespace): PolicyPeer[] {
+  return pods
+    .filter(({ metadata, status }) => !metadata.deletionTimestamp && status?.podIP)
+    .slice(0, limit)
+    .map((pod) => createPeer(labelsByNamespace, pod.metadata.namespace ?? "", pod.metadata.labels ?? {}, pod));
+}
+
+function rulesFor(direction: TrafficDirection, policies: readonly NetworkPolicy[]): SampledPolicyRule[] {
+  return policies.flatMap(({ spec }) =>
+    direction === "ingress"
+      ? (spec?.ingress ?? []).map(({ from = [], ports = [] }) => ({ peers: from, ports }))
+      : (spec?.egress ?? []).map(({ to = [], ports = [] }) => ({ peers: to, ports })),
+  );
+}
+
+/**
+ * Chooses the peers to try: existing pods, a hypothetical pod for each namespace and label set, and plain IP addresses.
+ */
+function samplePeers(
+  rules: readonly SampledPolicyRule[],
+  pods: readonly Pod[],
+  labelsByNamespace: LabelsByNamespace,
+): PolicyPeer[] {
+  const rulePeers = rules.flatMap(({ peers }) => peers);
+  const labelSets = sample([{}, ...rulePeers.flatMap(labelsFor)]);
+  const addresses = sample([OUTSIDE_ADDRESS, ...rulePeers.flatMap(({ ipBlock }) => ipBlock?.cidr.split("/")[0] ?? [])]);
+  const namespaces = sample([HYPOTHETICAL_NAME, ...labelsByNamespace.keys()]);
+  return [
+    ...sampleLivePods(pods, MAX_SAMPLES, labelsByNamespace),
+    ...namespaces.flatMap((namespace) => labelSets.map((labels) => createPeer(labelsByNamespace, namespace, labels))),
+    ...addresses.map((address) => ({ address })),
+  ];
+}
+
+function samplePorts(rules: readonly SampledPolicyRule[], targetPods: readonly Pod[]): number[] {
+  const rulePorts = rules.flatMap(({ ports }) => ports).flatMap(({ port, endPort }) => [port, endPort]);
+  const containerPorts = targetPods
+    .flatMap(({ spec }) => spec.containers)
+    .flatMap(({ ports = [] }) => ports)
+    .map(({ containerPort }) => containerPort);
+  return sample([...BASE_PORTS, ...rulePorts, ...containerPorts].filter((port) => typeof port === "number"));
+}
+
+/**
+ * Limits policies to their rules for one direction. The rules for the opposite direction would restrict the peer, and a
+ * future peer might not be subject to them.
+ */
+function limitToDirection(direction: TrafficDirection, policies: readonly NetworkPolicy[]): NetworkPolicy[] {
+  const policyType = direction === "ingress" ? "Ingress" : "Egress";
+  return policies
+    .filter(({ spec }) => spec?.policyTypes?.includes(policyType))
+    .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [policyType] } }) as NetworkPolicy);
 }
 
 /**
@@ -57,71 +143,35 @@ function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[]
  * one of `targetPods`.
  */
 export function allowedTraffic(
-  direction: "ingress" | "egress",
+  direction: TrafficDirection,
   targetPods: readonly Pod[],
   { pods, namespaces, policies }: TrafficCluster,
 ): AllowedTraffic[] {
   const labelsByNamespace = new Map(namespaces.map(({ metadata }) => [metadata.name ?? "", metadata.labels ?? {}]));
-  const createPeer = (namespace: string, labels: Readonly<Record<string, string>>, pod?: Pod): PolicyPeer => ({
-    address: pod?.status?.podIP ?? NEW_POD_ADDRESS,
-    pod: {
-      namespace,
-      labels,
-      name: pod?.metadata.name ?? "",
-      nodeAddress: undefined,
-      namespaceLabels: labelsByNamespace.get(namespace) ?? { "kubernetes.io/metadata.name": namespace },
-      port: (name, protocol) => pod && namedPort(pod, name, protocol),
-    },
-  });
-  const podToPeer = (pod: Pod): PolicyPeer => createPeer(pod.metadata.namespace ?? "", pod.metadata.labels ?? {}, pod);
-  const isLiveWithIp = ({ metadata, status }: Pod): boolean => !metadata.deletionTimestamp && Boolean(status?.podIP);
+  const rules = rulesFor(direction, policies);
+  const candidatePeers = samplePeers(rules, pods, labelsByNamespace);
+  const ports = samplePorts(rules, targetPods);
+  const targetPeers = sampleLivePods(targetPods, MAX_TARGET_PODS, labelsByNamespace);
 
-  const rules = policies.flatMap(({ spec }) =>
-    direction === "ingress"
-      ? (spec?.ingress ?? []).map(({ from = [], ports = [] }) => ({ peers: from, ports }))
-      : (spec?.egress ?? []).map(({ to = [], ports = [] }) => ({ peers: to, ports })),
-  );
-  const rulePeers = rules.flatMap(({ peers }) => peers);
-  const labelSets = sample([{}, ...rulePeers.flatMap(labelsFor)]);
-  const addresses = sample([OUTSIDE_ADDRESS, ...rulePeers.flatMap(({ ipBlock }) => ipBlock?.cidr.split("/")[0] ?? [])]);
-  // The candidates are existing pods, a hypothetical pod for each namespace and label set, and plain IP addresses.
-  const candidatePeers: PolicyPeer[] = [
-    ...pods.filter(isLiveWithIp).slice(0, MAX_SAMPLES).map(podToPeer),
-    ...sample([HYPOTHETICAL_NAME, ...labelsByNamespace.keys()]).flatMap((name) =>
-      labelSets.map((labels) => createPeer(name, labels)),
-    ),
-    ...addresses.map((address) => ({ address })),
-  ];
-  const mentionedPorts = [
-    ...rules.flatMap(({ ports }) => ports.flatMap(({ port, endPort }) => [port, endPort])),
-    ...targetPods.flatMap(({ spec }) =>
-      spec.containers.flatMap(({ ports = [] }) => ports.map((port) => port.containerPort)),
-    ),
-  ];
-  const ports = sample([...BASE_PORTS, ...mentionedPorts.filter((port) => typeof port === "number")]);
-
-  const targetPeers = targetPods.filter(isLiveWithIp).slice(0, MAX_TARGET_PODS).map(podToPeer);
-  const isIngress = direction === "ingress";
-  const policyType = isIngress ? "Ingress" : "Egress";
-  // Evaluate only the rules for this direction. The rules for the opposite direction would restrict the peer, and a
-  // future peer might not be subject to them.
-  const relevantPolicies = policies
-    .filter(({ spec }) => spec?.policyTypes?.includes(policyType))
-    .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [policyType] } }) as NetworkPolicy);
+  const relevantPolicies = limitToDirection(direction, policies);
   const policiesIn = (name: string): NetworkPolicy[] =>
     relevantPolicies.filter(({ metadata }) => metadata.namespace === name);
-  return candidatePeers.flatMap((peer) =>
-    ports.flatMap((port) =>
-      (["TCP", "UDP", "SCTP"] as const).flatMap((protocol) => {
-        const isAllowed = (target: PolicyPeer): boolean =>
-          target.address !== peer.address &&
-          !findBlockingPolicy(
-            { from: isIngress ? peer : target, to: isIngress ? target : peer, port, protocol },
-            policiesIn,
-          );
-        const { namespace = "", labels = {} } = peer.pod ?? {};
-        return targetPeers.some(isAllowed) ? [{ namespace, labels, address: peer.address, port, protocol }] : [];
-      }),
-    ),
-  );
+  const isAllowed = (peer: PolicyPeer, port: number, protocol: (typeof PROTOCOLS)[number]): boolean =>
+    targetPeers.some((target) => {
+      if (target.address === peer.address) return false;
+      const from = direction === "ingress" ? peer : target;
+      const to = direction === "ingress" ? target : peer;
+      return !findBlockingPolicy({ from, to, port, protocol }, policiesIn);
+    });
+
+  const allowed: AllowedTraffic[] = [];
+  for (const peer of candidatePeers) {
+    const { namespace = "", labels = {} } = peer.pod ?? {};
+    for (const port of ports) {
+      for (const protocol of PROTOCOLS) {
+        if (isAllowed(peer, port, protocol)) allowed.push({ namespace, labels, address: peer.address, port, protocol });
+      }
+    }
+  }
+  return allowed;
 }

@@ -14,11 +14,13 @@ const controllerOf = ({ metadata }: Pod | ApiObject): string | undefined =>
  * Whether a pod is ready. Returns false if its status was edited with kubectl, because such a status does not reflect
  * the containers.
  */
-const isReady = ({ metadata, status }: Pod): boolean =>
-  status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true &&
-  !metadata.managedFields?.some(
+function isReady({ metadata, status }: Pod): boolean {
+  const wasStatusEdited = metadata.managedFields?.some(
     ({ manager, subresource }) => subresource === "status" && manager?.startsWith("kubectl"),
   );
+  if (wasStatusEdited) return false;
+  return (status?.conditions ?? []).some((condition) => condition.type === "Ready" && condition.status === "True");
+}
 
 /** Returns the pods that an object controls, directly or through ReplicaSets, without those that are terminating. */
 export function controlledPods(
@@ -47,18 +49,23 @@ export const selectedPods = (service: Service, pods: readonly Pod[]): Pod[] =>
  */
 export function isRolledOut(workload: CheckedWorkload, pods: readonly Pod[]): boolean {
   const { metadata, spec, status } = workload;
-  if (!spec?.replicas || !status || metadata.deletionTimestamp || ("paused" in spec && spec.paused)) return false;
+  if (!spec?.replicas || !status || metadata.deletionTimestamp) return false;
+  if ("paused" in spec && spec.paused) return false;
+
+  // Only a StatefulSet has an `updateRevision`.
   const revision = "updateRevision" in status ? status.updateRevision : undefined;
+  const hasCurrentRevision = (pod: Pod): boolean =>
+    revision === undefined || pod.metadata.labels?.["controller-revision-hash"] === revision;
   // Compare the images too, because `kubectl set image pod/NAME` changes a pod without changing its revision.
-  const isCurrent = (pod: Pod): boolean =>
-    (revision === undefined || pod.metadata.labels?.["controller-revision-hash"] === revision) &&
+  const hasCurrentImages = (pod: Pod): boolean =>
     (spec.template.spec?.containers ?? []).every(({ name, image }) =>
       pod.spec.containers.some((container) => container.name === name && container.image === image),
     );
+
   return (
     status.observedGeneration === metadata.generation &&
     [status.updatedReplicas, status.readyReplicas, pods.length].every((count) => count === spec.replicas) &&
-    pods.every((pod) => isReady(pod) && isCurrent(pod))
+    pods.every((pod) => isReady(pod) && hasCurrentRevision(pod) && hasCurrentImages(pod))
   );
 }
 

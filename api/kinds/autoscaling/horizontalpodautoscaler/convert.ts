@@ -8,10 +8,12 @@ import { emptyStruct } from "../../object.js";
 import type * as autoscalingV1 from "../../schema/api/autoscaling.v1.js";
 import type {
   HorizontalPodAutoscaler,
+  HorizontalPodAutoscalerCondition,
   HorizontalPodAutoscalerSpec,
   HorizontalPodAutoscalerStatus,
   HPAScalingRules,
   MetricSpec,
+  MetricStatus,
 } from "../../schema/api/autoscaling.v2.js";
 import type { ObjectMeta } from "../../schema/api/meta.v1.js";
 import { specFromV1, specToV1, statusFromV1, statusToV1 } from "./metrics.js";
@@ -56,21 +58,26 @@ const isCpuUtilization = (metric: MetricSpec): boolean =>
   metric.resource?.name === "cpu" &&
   (metric.resource.target?.averageUtilization ?? null) !== null;
 
+const isCpuUtilizationStatus = (status: MetricStatus): boolean =>
+  status.type === "Resource" &&
+  status.resource?.name === "cpu" &&
+  (status.resource.current?.averageUtilization ?? null) !== null;
+
 /** Converts v2 scaling rules for the v1 annotation, which uses the field names of upstream's internal struct. */
-const rulesToAnnotation = (rules: HPAScalingRules | undefined): object | null =>
-  rules
-    ? {
-        StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
-        SelectPolicy: rules.selectPolicy ?? null,
-        Policies:
-          rules.policies?.map((policy) => ({
-            Type: policy.type ?? "",
-            Value: policy.value ?? 0,
-            PeriodSeconds: policy.periodSeconds ?? 0,
-          })) ?? null,
-        Tolerance: rules.tolerance ?? null,
-      }
-    : null;
+function rulesToAnnotation(rules: HPAScalingRules | undefined): object | null {
+  if (!rules) return null;
+  return {
+    StabilizationWindowSeconds: rules.stabilizationWindowSeconds ?? null,
+    SelectPolicy: rules.selectPolicy ?? null,
+    Policies:
+      rules.policies?.map((policy) => ({
+        Type: policy.type ?? "",
+        Value: policy.value ?? 0,
+        PeriodSeconds: policy.periodSeconds ?? 0,
+      })) ?? null,
+    Tolerance: rules.tolerance ?? null,
+  };
+}
 
 const rulesFromAnnotation = (reader: JsonObjectReader | undefined): HPAScalingRules | undefined =>
   reader && {
@@ -84,11 +91,34 @@ const rulesFromAnnotation = (reader: JsonObjectReader | undefined): HPAScalingRu
     tolerance: reader.quantity("Tolerance"),
   };
 
-/** Converts an autoscaler from v2 to v1. */
-export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
-  const { spec = emptyStruct<HorizontalPodAutoscalerSpec>(), status = emptyStruct<HorizontalPodAutoscalerStatus>() } =
-    object;
-  const metadata = dropRoundTripAnnotations(object.metadata);
+const behaviorFromAnnotation = (reader: JsonObjectReader) => ({
+  scaleUp: rulesFromAnnotation(reader.object("ScaleUp")),
+  scaleDown: rulesFromAnnotation(reader.object("ScaleDown")),
+});
+
+const conditionToAnnotation = (condition: HorizontalPodAutoscalerCondition): object => ({
+  type: condition.type ?? "",
+  status: condition.status ?? "",
+  lastTransitionTime: condition.lastTransitionTime ?? null,
+  reason: condition.reason || undefined,
+  message: condition.message || undefined,
+  observedGeneration: condition.observedGeneration,
+});
+
+const conditionFromAnnotation = (reader: JsonObjectReader): HorizontalPodAutoscalerCondition => ({
+  type: reader.text("type") ?? "",
+  status: reader.text("status") ?? "",
+  lastTransitionTime: reader.time("lastTransitionTime"),
+  reason: reader.text("reason"),
+  message: reader.text("message"),
+  observedGeneration: reader.int("observedGeneration"),
+});
+
+/** Encodes the fields that v1 does not have as annotations. */
+function buildRoundTripAnnotations(
+  spec: HorizontalPodAutoscalerSpec,
+  status: HorizontalPodAutoscalerStatus,
+): Record<string, string> {
   const annotations: Record<string, string> = {};
   const otherMetrics = (spec.metrics ?? []).filter((metric) => !isCpuUtilization(metric));
   if (otherMetrics.length) annotations[METRICS] = goJson(otherMetrics.map(specToV1));
@@ -98,23 +128,29 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
       ScaleUp: rulesToAnnotation(spec.behavior.scaleUp),
       ScaleDown: rulesToAnnotation(spec.behavior.scaleDown),
     });
-  if (status.conditions?.length)
-    annotations[CONDITIONS] = goJson(
-      status.conditions.map((condition) => ({
-        type: condition.type ?? "",
-        status: condition.status ?? "",
-        lastTransitionTime: condition.lastTransitionTime ?? null,
-        reason: condition.reason || undefined,
-        message: condition.message || undefined,
-        observedGeneration: condition.observedGeneration,
-      })),
-    );
-  const cpuStatuses = (status.currentMetrics ?? []).filter(
-    (status) =>
-      status.type === "Resource" &&
-      status.resource?.name === "cpu" &&
-      (status.resource.current?.averageUtilization ?? null) !== null,
-  );
+  if (status.conditions?.length) annotations[CONDITIONS] = goJson(status.conditions.map(conditionToAnnotation));
+  return annotations;
+}
+
+/** Decodes the fields that v1 keeps in annotations. A field is undefined if its annotation is absent or malformed. */
+function readRoundTripAnnotations(annotations: Readonly<Record<string, string>>) {
+  const readAnnotation = <T>(name: string, parse: (text: string) => T | undefined): T | undefined =>
+    annotations[name] === undefined ? undefined : parse(annotations[name]);
+  return {
+    otherMetrics: readAnnotation(METRICS, (text) => JsonObjectReader.list(text, specFromV1)),
+    behavior: readAnnotation(BEHAVIOR, (text) => JsonObjectReader.object(text, behaviorFromAnnotation)),
+    conditions: readAnnotation(CONDITIONS, (text) => JsonObjectReader.list(text, conditionFromAnnotation)),
+    currentMetrics: readAnnotation(CURRENT_METRICS, (text) => JsonObjectReader.list(text, statusFromV1)),
+  };
+}
+
+/** Converts an autoscaler from v2 to v1. */
+export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
+  const { spec = emptyStruct<HorizontalPodAutoscalerSpec>(), status = emptyStruct<HorizontalPodAutoscalerStatus>() } =
+    object;
+  const metadata = dropRoundTripAnnotations(object.metadata);
+  const annotations = buildRoundTripAnnotations(spec, status);
+  const cpuStatuses = (status.currentMetrics ?? []).filter(isCpuUtilizationStatus);
   return {
     ...(object.apiVersion === undefined ? {} : { kind: object.kind, apiVersion: "autoscaling/v1" }),
     metadata: Object.keys(annotations).length
@@ -142,30 +178,23 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
     spec = emptyStruct<AutoscalerV1["spec"]>(),
     status = emptyStruct<autoscalingV1.HorizontalPodAutoscalerStatus>(),
   } = object;
-  const annotations = object.metadata.annotations ?? {};
-  const readAnnotation = <T>(name: string, parse: (text: string) => T | undefined): T | undefined =>
-    annotations[name] === undefined ? undefined : parse(annotations[name]);
+  const {
+    otherMetrics = [],
+    behavior,
+    conditions,
+    currentMetrics,
+  } = readRoundTripAnnotations(object.metadata.annotations ?? {});
+
   const targetCpuUtilization = spec.targetCPUUtilizationPercentage ?? undefined;
-  let metrics = targetCpuUtilization === undefined ? [] : cpuUtilizationMetrics(targetCpuUtilization);
-  const otherMetrics = readAnnotation(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
-  if (otherMetrics) metrics = [...otherMetrics, ...metrics];
-  const behavior = readAnnotation(BEHAVIOR, (text) =>
-    JsonObjectReader.object(text, (reader) => ({
-      scaleUp: rulesFromAnnotation(reader.object("ScaleUp")),
-      scaleDown: rulesFromAnnotation(reader.object("ScaleDown")),
-    })),
-  );
+  const cpuMetrics = targetCpuUtilization === undefined ? [] : cpuUtilizationMetrics(targetCpuUtilization);
+  const metrics = [...otherMetrics, ...cpuMetrics];
+
   const currentCpuUtilization = status.currentCPUUtilizationPercentage ?? undefined;
-  const conditions = readAnnotation(CONDITIONS, (text) =>
-    JsonObjectReader.list(text, (reader) => ({
-      type: reader.text("type") ?? "",
-      status: reader.text("status") ?? "",
-      lastTransitionTime: reader.time("lastTransitionTime"),
-      reason: reader.text("reason"),
-      message: reader.text("message"),
-      observedGeneration: reader.int("observedGeneration"),
-    })),
-  );
+  const currentCpuMetrics: MetricStatus[] | undefined =
+    currentCpuUtilization === undefined
+      ? undefined
+      : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: currentCpuUtilization } } }];
+
   return {
     ...(object.apiVersion === undefined ? {} : { kind: object.kind, apiVersion: "autoscaling/v2" }),
     metadata: dropRoundTripAnnotations(object.metadata),
@@ -181,11 +210,7 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
       lastScaleTime: status.lastScaleTime,
       currentReplicas: status.currentReplicas,
       desiredReplicas: status.desiredReplicas,
-      currentMetrics:
-        readAnnotation(CURRENT_METRICS, (text) => JsonObjectReader.list(text, statusFromV1)) ??
-        (currentCpuUtilization === undefined
-          ? undefined
-          : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: currentCpuUtilization } } }]),
+      currentMetrics: currentMetrics ?? currentCpuMetrics,
       conditions,
     },
   };

@@ -15,20 +15,25 @@ const MAX_PRINTED_METRICS = 2;
 /** Formats an optional quantity. Go prints a nil pointer as `<nil>`. */
 const formatOptionalQuantity = (text: string | undefined): string => text ?? "<nil>";
 
+const formatCurrent = (current: MetricValueStatus | undefined, field: "value" | "averageValue"): string =>
+  current ? formatOptionalQuantity(current[field]) : UNKNOWN;
+
+/** Formats a resource metric as `name: current/target`, such as `cpu: 20%/80%`. */
 function formatUtilization(
   name: string | undefined,
   target: MetricTarget,
   current: MetricValueStatus | undefined,
 ): string {
   if (target.averageValue !== undefined)
-    return `${name}: ${current ? formatOptionalQuantity(current.averageValue) : UNKNOWN}/${target.averageValue}`;
+    return `${name}: ${formatCurrent(current, "averageValue")}/${target.averageValue}`;
   const currentText = current?.averageUtilization === undefined ? UNKNOWN : `${current.averageUtilization}%`;
-  return `${name}: ${currentText}/${target.averageUtilization === undefined ? "<auto>" : `${target.averageUtilization}%`}`;
+  const targetText = target.averageUtilization === undefined ? "<auto>" : `${target.averageUtilization}%`;
+  return `${name}: ${currentText}/${targetText}`;
 }
 
 function formatValue(target: MetricTarget, current: MetricValueStatus | undefined): string {
   if (target.averageValue !== undefined) return `${current?.averageValue ?? UNKNOWN}/${target.averageValue} (avg)`;
-  return `${current ? formatOptionalQuantity(current.value) : UNKNOWN}/${formatOptionalQuantity(target.value)}`;
+  return `${formatCurrent(current, "value")}/${formatOptionalQuantity(target.value)}`;
 }
 
 function formatMetric(spec: MetricSpec, status: MetricStatus | undefined): string {
@@ -39,7 +44,7 @@ function formatMetric(spec: MetricSpec, status: MetricStatus | undefined): strin
       return formatValue(spec.object?.target as MetricTarget, status?.object?.current);
     case "Pods": {
       const current = status?.pods?.current;
-      return `${current ? formatOptionalQuantity(current.averageValue) : UNKNOWN}/${formatOptionalQuantity(spec.pods?.target?.averageValue)}`;
+      return `${formatCurrent(current, "averageValue")}/${formatOptionalQuantity(spec.pods?.target?.averageValue)}`;
     }
     case "Resource":
       return formatUtilization(spec.resource?.name, spec.resource?.target as MetricTarget, status?.resource?.current);

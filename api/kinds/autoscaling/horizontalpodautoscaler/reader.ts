@@ -12,17 +12,21 @@ type JsonFields = Readonly<Record<string, unknown>>;
 
 const isFields = (value: unknown): value is JsonFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
+const isInt32 = (value: unknown): value is number => typeof value === "number" && value === (value | 0);
+const isStringList = (value: unknown): value is string[] =>
+  Array.isArray(value) && value.every((item) => typeof item === "string");
+const isStringMap = (value: unknown): boolean => isFields(value) && isStringList(Object.values(value));
 
 /** Reads typed fields from a JSON object. Absent and null fields both yield undefined. */
 export class JsonObjectReader {
   constructor(private readonly fields: JsonFields) {}
 
-  /** Parses a JSON array, or returns undefined if the input is not one. */
+  /** Parses a JSON array. Returns undefined if the input is not one, or has a value of the wrong type. */
   static list<T>(text: string, readItem: (reader: JsonObjectReader) => T): T[] | undefined {
     return tryParse(text, (value) => (value === null ? [] : readItems(value, readItem)));
   }
 
-  /** Parses a JSON object, or returns undefined if the input is not one. */
+  /** Parses a JSON object. Returns undefined if the input is not one, or has a value of the wrong type. */
   static object<T>(text: string, read: (reader: JsonObjectReader) => T): T | undefined {
     return tryParse(text, (value) => read(new JsonObjectReader(value === null ? {} : expectObject(value))));
   }
@@ -42,8 +46,8 @@ export class JsonObjectReader {
   /** Reads an int32 field. */
   int(name: string): number | undefined {
     const value = this.get(name);
-    if (value !== undefined && (typeof value !== "number" || value !== (value | 0))) throw new UnmarshalTypeError(name);
-    return value;
+    if (value === undefined || isInt32(value)) return value;
+    throw new UnmarshalTypeError(name);
   }
 
   quantity(name: string): string | undefined {
@@ -74,8 +78,7 @@ export class JsonObjectReader {
     const reader = this.object(name);
     if (!reader) return undefined;
     const labels = reader.get("matchLabels");
-    if (labels !== undefined && (!isFields(labels) || Object.values(labels).some((value) => typeof value !== "string")))
-      throw new UnmarshalTypeError(name);
+    if (labels !== undefined && !isStringMap(labels)) throw new UnmarshalTypeError(name);
     const matchExpressions = reader.list("matchExpressions", (reader) => ({
       key: reader.text("key") ?? "",
       operator: reader.text("operator") ?? "",
@@ -86,9 +89,8 @@ export class JsonObjectReader {
 
   private texts(name: string): string[] | undefined {
     const value = this.get(name);
-    if (value !== undefined && (!Array.isArray(value) || value.some((t) => typeof t !== "string")))
-      throw new UnmarshalTypeError(name);
-    return value as string[] | undefined;
+    if (value === undefined || isStringList(value)) return value;
+    throw new UnmarshalTypeError(name);
   }
 }
 

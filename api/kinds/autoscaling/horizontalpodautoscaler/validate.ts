@@ -1,6 +1,6 @@
 /**
- * Source: pkg/apis/autoscaling/validation/validation.go, pkg/registry/autoscaling/horizontalpodautoscaler (the
- * options). All checks use the v2 form.
+ * Validates HorizontalPodAutoscalers, always in their v2 form. Source: pkg/apis/autoscaling/validation/validation.go,
+ * pkg/registry/autoscaling/horizontalpodautoscaler (the options).
  */
 
 import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
@@ -46,9 +46,9 @@ function validateAPIVersion(
 ): string | undefined {
   if (allowInvalid) return undefined;
   const text = ref?.apiVersion ?? "";
-  const slashes = text === "/" ? 0 : text.split("/").length - 1;
-  if (slashes > 1) return `unexpected GroupVersion string: ${text}`;
-  const group = slashes === 1 ? text.slice(0, text.indexOf("/")) : "";
+  const parts = text.split("/");
+  if (parts.length > 2) return `unexpected GroupVersion string: ${text}`;
+  const group = parts.length === 2 ? parts[0] : "";
   return group === "" && !allowEmptyGroup ? "apiVersion must specify API group" : undefined;
 }
 
@@ -99,39 +99,34 @@ const SOURCE_VALIDATORS: Readonly<
 > = {
   object(source, path, options) {
     const { describedObject, metric, target } = source as NonNullable<MetricSpec["object"]>;
-    return [
+    const errors = [
       ...validateReference(describedObject, `${path}.describedObject`, options.object),
       ...validateIdentifier(metric, `${path}.metric`),
       ...validateTarget(target, `${path}.target`),
-      ...(has(target, "value") || has(target, "averageValue")
-        ? []
-        : [required(`${path}.target.averageValue`, "must set either a target value or averageValue")]),
     ];
+    if (!has(target, "value") && !has(target, "averageValue"))
+      errors.push(required(`${path}.target.averageValue`, "must set either a target value or averageValue"));
+    return errors;
   },
   external(source, path) {
     const { metric, target } = source as NonNullable<MetricSpec["external"]>;
     const hasValue = has(target, "value");
     const hasAverage = has(target, "averageValue");
-    return [
-      ...validateIdentifier(metric, `${path}.metric`),
-      ...validateTarget(target, `${path}.target`),
-      ...(hasValue || hasAverage
-        ? []
-        : [required(`${path}.target.averageValue`, "must set either a target value for metric or a per-pod target")]),
-      ...(hasValue && hasAverage
-        ? [forbidden(`${path}.target.value`, "may not set both a target value for metric and a per-pod target")]
-        : []),
-    ];
+    const errors = [...validateIdentifier(metric, `${path}.metric`), ...validateTarget(target, `${path}.target`)];
+    if (!hasValue && !hasAverage)
+      errors.push(
+        required(`${path}.target.averageValue`, "must set either a target value for metric or a per-pod target"),
+      );
+    if (hasValue && hasAverage)
+      errors.push(forbidden(`${path}.target.value`, "may not set both a target value for metric and a per-pod target"));
+    return errors;
   },
   pods(source, path) {
     const { metric, target } = source as NonNullable<MetricSpec["pods"]>;
-    return [
-      ...validateIdentifier(metric, `${path}.metric`),
-      ...validateTarget(target, `${path}.target`),
-      ...(has(target, "averageValue")
-        ? []
-        : [required(`${path}.target.averageValue`, "must specify a positive target averageValue")]),
-    ];
+    const errors = [...validateIdentifier(metric, `${path}.metric`), ...validateTarget(target, `${path}.target`)];
+    if (!has(target, "averageValue"))
+      errors.push(required(`${path}.target.averageValue`, "must specify a positive target averageValue"));
+    return errors;
   },
   resource(source, path) {
     const { name, target } = source as NonNullable<MetricSpec["resource"]>;
@@ -157,15 +152,16 @@ const SOURCE_VALIDATORS: Readonly<
 function validateResourceTarget(target: PartialMetricTarget, path: string): FieldError[] {
   const hasUtilization = has(target, "averageUtilization");
   const hasAverage = has(target, "averageValue");
-  return [
-    ...validateTarget(target, `${path}.target`),
-    ...(hasUtilization || hasAverage
-      ? []
-      : [required(`${path}.target.averageUtilization`, "must set either a target raw value or a target utilization")]),
-    ...(hasUtilization && hasAverage
-      ? [forbidden(`${path}.target.averageValue`, "may not set both a target raw value and a target utilization")]
-      : []),
-  ];
+  const errors = validateTarget(target, `${path}.target`);
+  if (!hasUtilization && !hasAverage)
+    errors.push(
+      required(`${path}.target.averageUtilization`, "must set either a target raw value or a target utilization"),
+    );
+  if (hasUtilization && hasAverage)
+    errors.push(
+      forbidden(`${path}.target.averageValue`, "may not set both a target raw value and a target utilization"),
+    );
+  return errors;
 }
 
 const SOURCE_FIELD_BY_TYPE: Readonly<Record<string, string>> = {
@@ -182,37 +178,36 @@ function validateMetric(metric: Partial<MetricSpec>, path: string, options: Auto
   const expectedField = Object.hasOwn(SOURCE_FIELD_BY_TYPE, type) ? SOURCE_FIELD_BY_TYPE[type] : undefined;
   const unsupportedTypeError = notSupported(`${path}.type`, type, Object.keys(SOURCE_FIELD_BY_TYPE));
   if (expectedField === undefined) errors.push(unsupportedTypeError);
+
   const presentSources = Object.keys(SOURCE_VALIDATORS).filter((field) => isPresent(metric[field as keyof MetricSpec]));
   const [firstSource] = presentSources;
-  if (firstSource)
-    errors.push(
-      ...(SOURCE_VALIDATORS[firstSource]?.(
-        metric[firstSource as keyof MetricSpec] as object,
-        `${path}.${firstSource}`,
-        options,
-      ) ?? []),
-    );
+  if (firstSource) {
+    const source = metric[firstSource as keyof MetricSpec] as object;
+    errors.push(...SOURCE_VALIDATORS[firstSource](source, `${path}.${firstSource}`, options));
+  }
+
   // An unsupported type is reported a second time here.
   if (expectedField === undefined) errors.push(unsupportedTypeError);
   else if (!presentSources.includes(expectedField))
     errors.push(required(`${path}.${expectedField}`, "must populate information for the given metric source"));
-  if (presentSources.length !== 1)
-    for (const field of presentSources)
-      if (field !== expectedField)
-        errors.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
+
+  if (presentSources.length > 1) {
+    const extraSources = presentSources.filter((field) => field !== expectedField);
+    for (const field of extraSources)
+      errors.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
+  }
   return errors;
 }
 
 function validatePolicy(policy: Partial<HPAScalingPolicy>, path: string): FieldError[] {
   const { type = "", value = 0, periodSeconds = 0 } = policy;
-  return [
-    ...(type === "Pods" || type === "Percent" ? [] : [notSupported(`${path}.type`, type, ["Percent", "Pods"])]),
-    ...(value <= 0 ? [invalid(`${path}.value`, value, "must be greater than zero")] : []),
-    ...(periodSeconds <= 0 ? [invalid(`${path}.periodSeconds`, periodSeconds, "must be greater than zero")] : []),
-    ...(periodSeconds > MAX_PERIOD_SECONDS
-      ? [invalid(`${path}.periodSeconds`, periodSeconds, `must be less than or equal to ${MAX_PERIOD_SECONDS}`)]
-      : []),
-  ];
+  const errors: FieldError[] = [];
+  if (type !== "Pods" && type !== "Percent") errors.push(notSupported(`${path}.type`, type, ["Percent", "Pods"]));
+  if (value <= 0) errors.push(invalid(`${path}.value`, value, "must be greater than zero"));
+  if (periodSeconds <= 0) errors.push(invalid(`${path}.periodSeconds`, periodSeconds, "must be greater than zero"));
+  if (periodSeconds > MAX_PERIOD_SECONDS)
+    errors.push(invalid(`${path}.periodSeconds`, periodSeconds, `must be less than or equal to ${MAX_PERIOD_SECONDS}`));
+  return errors;
 }
 
 const SELECT_POLICIES = ["Disabled", "Max", "Min"];
@@ -227,6 +222,7 @@ function validateRules(rules: Partial<HPAScalingRules> | null | undefined, path:
     errors.push(
       invalid(`${path}.stabilizationWindowSeconds`, window, `must be less than or equal to ${MAX_WINDOW_SECONDS}`),
     );
+
   if (isPresent(selectPolicy) && !SELECT_POLICIES.includes(selectPolicy))
     errors.push(notSupported(`${path}.selectPolicy`, selectPolicy, SELECT_POLICIES));
   if (!policies?.length) errors.push(required(`${path}.policies`, "must specify at least one Policy"));
@@ -247,6 +243,7 @@ function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValida
   else if (max < 0) errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to 1"));
   if (isPresent(min) && max < min)
     errors.push(invalid("spec.maxReplicas", max, "must be greater than or equal to `minReplicas`"));
+
   errors.push(...validateReference(spec.scaleTargetRef, "spec.scaleTargetRef", options.target));
   for (const [i, metric] of metrics.entries()) errors.push(...validateMetric(metric, `spec.metrics[${i}]`, options));
   if (min === 0 && !metrics.some((spec) => spec.type === "Object" || spec.type === "External"))
@@ -256,6 +253,7 @@ function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValida
         "must specify at least one Object or External metric to support scaling to zero replicas",
       ),
     );
+
   errors.push(
     ...validateRules(spec.behavior?.scaleUp, "spec.behavior.scaleUp"),
     ...validateRules(spec.behavior?.scaleDown, "spec.behavior.scaleDown"),

@@ -21,6 +21,10 @@ const MAX_NAME_LENGTH = 52;
 const CONCURRENCY_POLICIES = ["Allow", "Forbid", "Replace"];
 const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 
+/** Whether the text may appear between the slashes of a time zone name such as `Europe/Paris`. */
+const isValidZonePart = (part: string): boolean =>
+  part !== "." && part !== ".." && !part.startsWith("-") && ZONE_PART.test(part);
+
 function validateSchedule(schedule: string, zoneAllowed: boolean, timeZone: string | undefined): FieldError[] {
   const path = "spec.schedule";
   if (schedule === "") return [required(path)];
@@ -31,6 +35,7 @@ function validateSchedule(schedule: string, zoneAllowed: boolean, timeZone: stri
     if (!(error instanceof ScheduleError)) throw error;
     errors.push(invalid(path, schedule, error.message));
   }
+
   if (!schedule.includes("TZ")) return errors;
   if (!zoneAllowed)
     errors.push(invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
@@ -43,8 +48,8 @@ function validateTimeZone(name: string | undefined): FieldError[] {
   const path = "spec.timeZone";
   if (name === undefined) return [];
   if (name === "") return [invalid(path, typed(name), "timeZone must be nil or non-empty string")];
-  if (name.split("/").some((part) => part === "." || part === ".." || part.startsWith("-") || !ZONE_PART.test(part)))
-    return [invalid(path, typed(name), `unknown time zone ${name}`)];
+  if (!name.split("/").every(isValidZonePart)) return [invalid(path, typed(name), `unknown time zone ${name}`)];
+
   const errors: FieldError[] = [];
   if (name.toLowerCase() === "local")
     errors.push(

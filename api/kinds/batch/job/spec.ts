@@ -12,10 +12,13 @@ import type { JobSpec } from "../../schema/api/batch.v1.js";
 import { validateLabelSelector, validateNonnegative } from "../../validation/metadata.js";
 import { validatePodFailurePolicy, validatePodReplacementPolicy, validateSuccessPolicy } from "./policies.js";
 
-/** These limits keep completedIndexes and failedIndexes small enough to store. */
+// The next three limits keep completedIndexes and failedIndexes small enough to store.
+/** The limit on `parallelism` and `maxFailedIndexes` in an Indexed Job. */
 const MAX_INDEXED = 100_000;
+/** Above this number of completions, a Job with `backoffLimitPerIndex` has the lower limit that follows. */
 const MANY_COMPLETIONS = 100_000;
 const MAX_WITH_MANY_COMPLETIONS = 10_000;
+
 const MAX_MANAGED_BY_LENGTH = 63;
 
 const COMPLETION_MODES = ["NonIndexed", "Indexed"];
@@ -37,8 +40,9 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
       : atMost(maxFailedIndexes, completions, `${path}.maxFailedIndexes`, "completions")),
     ...atMost(maxFailedIndexes, MAX_INDEXED, `${path}.maxFailedIndexes`, String(MAX_INDEXED)),
   ];
-  if (completions === undefined || completions <= MANY_COMPLETIONS || spec.backoffLimitPerIndex === undefined)
-    return errors;
+  const hasManyCompletions = completions !== undefined && completions > MANY_COMPLETIONS;
+  if (!hasManyCompletions || spec.backoffLimitPerIndex === undefined) return errors;
+
   const limitDescription = `${MAX_WITH_MANY_COMPLETIONS} when completions are above ${MANY_COMPLETIONS} and used with backoff limit per index`;
   if (maxFailedIndexes === undefined)
     errors.push(
@@ -53,14 +57,15 @@ function validateIndexed(spec: JobSpec, path: string): FieldError[] {
 
 function validateCompletionMode(spec: JobSpec, path: string): FieldError[] {
   const mode = spec.completionMode;
+  if (mode === "Indexed") return validateIndexed(spec, path);
+  if (mode !== undefined && mode !== "NonIndexed")
+    return [notSupported(`${path}.completionMode`, mode, COMPLETION_MODES)];
+
   const errors: FieldError[] = [];
-  if (mode !== undefined && !COMPLETION_MODES.includes(mode))
-    errors.push(notSupported(`${path}.completionMode`, mode, COMPLETION_MODES));
-  if (mode === "Indexed") return [...errors, ...validateIndexed(spec, path)];
-  if (mode !== undefined && mode !== "NonIndexed") return errors;
-  for (const field of ["backoffLimitPerIndex", "maxFailedIndexes"] as const)
+  for (const field of ["backoffLimitPerIndex", "maxFailedIndexes"] as const) {
     if (spec[field] !== undefined)
       errors.push(invalid(`${path}.${field}`, spec[field], "requires indexed completion mode"));
+  }
   return errors;
 }
 
@@ -91,14 +96,16 @@ export function validateJobTemplateParts(spec: JobSpec, path: string, options: P
   ];
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined)
     errors.push(required(`${path}.backoffLimitPerIndex`, "when maxFailedIndexes is specified"));
+
   if (spec.managedBy !== undefined) {
     errors.push(...isDomainPrefixedPath(`${path}.managedBy`, spec.managedBy));
     if (byteLength(spec.managedBy) > MAX_MANAGED_BY_LENGTH)
       errors.push(tooLong(`${path}.managedBy`, MAX_MANAGED_BY_LENGTH));
   }
+
   errors.push(...validateCompletionMode(spec, path));
   if (spec.podFailurePolicy) errors.push(...validatePodFailurePolicy(spec, `${path}.podFailurePolicy`));
-  if (spec.successPolicy && (spec.completionMode ?? "NonIndexed") !== "Indexed")
+  if (spec.successPolicy && spec.completionMode !== "Indexed")
     errors.push(
       invalid(
         `${path}.successPolicy`,

@@ -79,6 +79,7 @@ export const certificateSigningRequest: Kind<CertificateSigningRequest> = {
   namespaced: false,
   validateName: () => [],
   prepareForCreate(object, { user, uid, groups, extra }) {
+    // Replace any identity that the client has sent with that of the authenticated user.
     const spec = { ...object.spec };
     for (const key of ["username", "uid", "groups", "extra"] as const) delete spec[key];
     if (user) spec.username = user;

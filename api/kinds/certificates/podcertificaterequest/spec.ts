@@ -17,8 +17,12 @@ const MAX_STUB_BYTES = 10 * 1024;
 const MAX_ANNOTATION_BYTES = 256 * 1024;
 
 /** The longest lifetime that a pod may request: one day from Kubernetes' own signers, and 91 days from others. */
-export const maxExpirationSecondsOf = (signerName = ""): number =>
-  (`.${signerName.split("/")[0]}`.endsWith(".kubernetes.io") ? 1 : 91) * 24 * 3600;
+export function maxExpirationSecondsOf(signerName = ""): number {
+  const [domain] = signerName.split("/");
+  const isKubernetesSigner = domain === "kubernetes.io" || domain.endsWith(".kubernetes.io");
+  const days = isKubernetesSigner ? 1 : 91;
+  return days * 24 * 3600;
+}
 
 function validateDomainPrefixedKey(key: string, path: string): FieldError[] {
   if (!key) return [required(path)];
@@ -51,17 +55,22 @@ function validateStubRequest(der: Buffer): FieldError[] {
       ),
     ];
   if (der.length > MAX_STUB_BYTES) return [tooLong(path, MAX_STUB_BYTES)];
+
   const request = tryParseDerRequest(der);
   if (!request) return [invalidWithoutValue(path, "must be a valid PKCS#10 CSR")];
   if (!request.key)
     return [invalidWithoutValue(path, "unknown public key type; supported types are Ed25519, ECDSA, and RSA")];
+
   const { namedCurve, modulusLength } = request.key.asymmetricKeyDetails ?? {};
   if (namedCurve === "secp224r1")
     return [invalid(path, "curve P-224", "elliptic public keys must use curve P256, P384, or P521")];
+  // The size of an RSA modulus is rounded up to whole bytes.
   const bits = modulusLength && Math.ceil(modulusLength / 8) * 8;
   if (bits && bits !== 3072 && bits !== 4096)
     return [invalid(path, `${bits}-bit modulus`, "RSA keys must have modulus size 3072 or 4096")];
-  return verifySignature(request, request.key, "sha1") ? [invalidWithoutValue(path, "invalid signature")] : [];
+
+  const signatureError = verifySignature(request, request.key, "sha1");
+  return signatureError ? [invalidWithoutValue(path, "invalid signature")] : [];
 }
 
 export function validateRequestSpec(spec: Partial<PodCertificateRequestSpec> = {}): FieldError[] {
@@ -69,6 +78,7 @@ export function validateRequestSpec(spec: Partial<PodCertificateRequestSpec> = {
     ...validateSignerName(spec.signerName, "spec.signerName"),
     ...validateUserAnnotations(spec.unverifiedUserAnnotations, "spec.unverifiedUserAnnotations"),
   ];
+
   for (const subject of ["pod", "serviceAccount", "node"] as const) {
     const [name = "", uid = ""] = [spec[`${subject}Name`], spec[`${subject}UID`]];
     for (const detail of isDNS1123Subdomain(name))
@@ -76,6 +86,7 @@ export function validateRequestSpec(spec: Partial<PodCertificateRequestSpec> = {
     if (!uid) errors.push(invalid(`spec.${subject}UID`, uid, "must not be empty"));
     if (byteLength(uid) > MAX_UID_BYTES) errors.push(tooLong(`spec.${subject}UID`, MAX_UID_BYTES));
   }
+
   const { maxExpirationSeconds: seconds = 0 } = spec;
   const max = maxExpirationSecondsOf(spec.signerName);
   if (seconds < MIN_EXPIRATION_SECONDS || seconds > max)

@@ -52,7 +52,12 @@ const UNLIMITED = -1;
 const MAX_CONSUMERS = 256;
 const MAX_DEVICE_CONDITIONS = 8;
 const MAX_DATA_BYTES = 10 * 1024;
+const MAX_INTERFACE_NAME_BYTES = 256;
+const MAX_HARDWARE_ADDRESS_BYTES = 128;
+const MAX_IPS = 16;
+/** Where the configuration of an allocation can come from. */
 const SOURCES = ["FromClaim", "FromClass"];
+/** The name of upstream's internal Go type, by which allocations are compared and printed. */
 const ALLOCATION_TYPE = "AllocationResult";
 
 /**
@@ -101,11 +106,12 @@ function validateInterfaceAddress(value: string, path: string): FieldError[] {
 
 function validateNetworkData(data: NetworkDeviceData | undefined, path: string): FieldError[] {
   if (!data) return [];
-  return [
-    ...(byteLength(data.interfaceName ?? "") > 256 ? [tooLong(`${path}.interfaceName`, 256)] : []),
-    ...(byteLength(data.hardwareAddress ?? "") > 128 ? [tooLong(`${path}.hardwareAddress`, 128)] : []),
-    ...validateSet(data.ips, 16, validateInterfaceAddress, identity, `${path}.ips`),
-  ];
+  const errors: FieldError[] = [];
+  if (byteLength(data.interfaceName ?? "") > MAX_INTERFACE_NAME_BYTES)
+    errors.push(tooLong(`${path}.interfaceName`, MAX_INTERFACE_NAME_BYTES));
+  if (byteLength(data.hardwareAddress ?? "") > MAX_HARDWARE_ADDRESS_BYTES)
+    errors.push(tooLong(`${path}.hardwareAddress`, MAX_HARDWARE_ADDRESS_BYTES));
+  return [...errors, ...validateSet(data.ips, MAX_IPS, validateInterfaceAddress, identity, `${path}.ips`)];
 }
 
 function validateDevice(device: AllocatedDeviceStatus, path: string, allocated: ReadonlySet<string>): FieldError[] {
@@ -117,10 +123,12 @@ function validateDevice(device: AllocatedDeviceStatus, path: string, allocated: 
   if (typeof device.shareID === "string") errors.push(...validateUID(device.shareID, `${path}.shareID`));
   if (!allocated.has(deviceID(device)))
     errors.push(invalid(path, new PrintedValue(deviceID(device)), "must be an allocated device in the claim"));
+
   const conditions = device.conditions ?? [];
   if (conditions.length > MAX_DEVICE_CONDITIONS)
     errors.push(tooMany(`${path}.conditions`, conditions.length, MAX_DEVICE_CONDITIONS));
   errors.push(...validateConditions(conditions, `${path}.conditions`));
+
   if (device.data !== undefined && device.data !== null)
     errors.push(...validateRawObject(device.data, `${path}.data`, MAX_DATA_BYTES));
   return [...errors, ...validateNetworkData(device.networkData, `${path}.networkData`)];

@@ -17,6 +17,8 @@ import { validateLabelLike, validateNodeName, validateQualifiedName } from "../n
 import { validateBindingConditions, validateTaint } from "../selectors.js";
 import { validateCapacity } from "./capacity.js";
 
+const UNLIMITED = -1;
+/** The limit on a device's attributes and capacities together. */
 const MAX_ENTRIES = 32;
 const MAX_ATTRIBUTE_VALUES = 48;
 const MAX_VALUE_LENGTH = 64;
@@ -61,7 +63,7 @@ function validateAttribute(attribute: DeviceAttribute, path: string): FieldError
 }
 
 const COUNTER_NAMES: KeyRules = { max: MAX_COUNTERS, maxKeyLength: MAX_LABEL_LENGTH, rule: validateLabelLike };
-const QUALIFIED_NAMES: KeyRules = { max: -1, maxKeyLength: MAX_NAME_LENGTH, rule: validateQualifiedName };
+const QUALIFIED_NAMES: KeyRules = { max: UNLIMITED, maxKeyLength: MAX_NAME_LENGTH, rule: validateQualifiedName };
 
 /** Accepts any counter, because decoding has already checked its quantity. */
 const acceptAnyCounter = (_: Counter): FieldError[] => [];
@@ -91,12 +93,15 @@ function validateDeviceNodes({ nodeName, nodeSelector, allNodes }: Device, path:
     specifiedFields.push("`nodeName`");
     errors.push(...validateNodeName(nodeName, `${path}.nodeName`));
   } else if (isSet(nodeName)) errors.push(invalid(`${path}.nodeName`, "", "must not be empty"));
+
   if (nodeSelector) {
     specifiedFields.push("`nodeSelector`");
     errors.push(...validateNodeSelector(nodeSelector, false, `${path}.nodeSelector`));
   }
+
   if (allNodes) specifiedFields.push("`allNodes`");
   else if (isSet(allNodes)) errors.push(invalid(`${path}.allNodes`, false, "must be either unset or set to true"));
+
   const text =
     "exactly one of `nodeName`, `nodeSelector`, or `allNodes` is required when `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
   if (specifiedFields.length === 0) errors.push(required(path, text));
@@ -107,15 +112,8 @@ function validateDeviceNodes({ nodeName, nodeSelector, allNodes }: Device, path:
 const NOT_PER_DEVICE =
   "`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
 
-/** Validates a device. `old` is the stored device with the same name. */
-export function validateDevice(
-  device: Device,
-  old: Device | undefined,
-  path: string,
-  perDeviceNodes: boolean,
-  features: Features,
-): FieldError[] {
-  const errors = validateLabelLike(device.name, `${path}.name`);
+function validateEntryCounts(device: Device, path: string): FieldError[] {
+  const errors: FieldError[] = [];
   const attributeCount = Object.keys(device.attributes ?? {}).length;
   const entryCount = attributeCount + Object.keys(device.capacity ?? {}).length;
   if (entryCount > MAX_ENTRIES)
@@ -126,9 +124,25 @@ export function validateDevice(
     errors.push(
       invalid(path, attributeCount, `the total number of attribute values must not exceed ${MAX_ATTRIBUTE_VALUES}`),
     );
-  const isShareable = device.allowMultipleAllocations === true;
+  return errors;
+}
+
+/** Validates a device. `old` is the stored device with the same name. */
+export function validateDevice(
+  device: Device,
+  old: Device | undefined,
+  path: string,
+  perDeviceNodes: boolean,
+  features: Features,
+): FieldError[] {
+  const errors = validateLabelLike(device.name, `${path}.name`);
+  errors.push(...validateEntryCounts(device, path));
   errors.push(...validateMap(device.attributes, QUALIFIED_NAMES, validateAttribute, `${path}.attributes`));
-  if (!old || !features.RevisedDeviceValidation || !internalEqual("{}DeviceCapacity", device.capacity, old.capacity))
+
+  const isShareable = device.allowMultipleAllocations === true;
+  const skipsUnchangedCapacity =
+    old && features.RevisedDeviceValidation && internalEqual("{}DeviceCapacity", device.capacity, old.capacity);
+  if (!skipsUnchangedCapacity)
     errors.push(
       ...validateMap(
         device.capacity,
@@ -137,8 +151,10 @@ export function validateDevice(
         `${path}.capacity`,
       ),
     );
-  if (!old || !internalEqual("[]DeviceTaint", device.taints, old.taints))
-    errors.push(...validateSlice(device.taints, MAX_TAINTS, validateTaint, `${path}.taints`));
+
+  const hasUnchangedTaints = old && internalEqual("[]DeviceTaint", device.taints, old.taints);
+  if (!hasUnchangedTaints) errors.push(...validateSlice(device.taints, MAX_TAINTS, validateTaint, `${path}.taints`));
+
   errors.push(
     ...validateSet(
       device.consumesCounters,
@@ -148,6 +164,7 @@ export function validateDevice(
       `${path}.consumesCounters`,
     ),
   );
+
   if (perDeviceNodes) errors.push(...validateDeviceNodes(device, path));
   else if ([device.nodeName, device.nodeSelector, device.allNodes].some(isSet))
     errors.push(invalid(path, null, NOT_PER_DEVICE));

@@ -12,7 +12,7 @@ import { validateCounterSet, validateDevice } from "./device.js";
 
 const MAX_COUNTER_SETS = 8;
 const MAX_DEVICES = 128;
-/** The lower limit on devices per slice. It applies if any device has taints or counters, which take more space. */
+/** The reduced maximum of devices per slice. It applies if any device has taints or counters, which take more space. */
 const MAX_LARGE_DEVICES = 64;
 
 type PartialSliceSpec = Partial<ResourceSliceSpec>;
@@ -38,6 +38,7 @@ function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
     errors.push(...validateNodeName(spec.nodeName, `${path}.nodeName`));
   } else if (isSet(spec.nodeName))
     errors.push(invalid(`${path}.nodeName`, "", "must be either unset or set to a non-empty string"));
+
   if (spec.nodeSelector) {
     specifiedFields.push("`nodeSelector`");
     errors.push(...validateNodeSelector(spec.nodeSelector, false, `${path}.nodeSelector`));
@@ -51,10 +52,12 @@ function validateNodes(spec: PartialSliceSpec, path: string): FieldError[] {
         ),
       );
   }
+
   for (const field of ["allNodes", "perDeviceNodeSelection"] as const) {
     if (spec[field]) specifiedFields.push(`\`${field}\``);
     else if (isSet(spec[field])) errors.push(invalid(`${path}.${field}`, false, UNSET_OR_TRUE));
   }
+
   if (specifiedFields.length === 0) errors.push(required(path, ONE_OF));
   else if (specifiedFields.length > 1)
     errors.push(invalid(path, `{${specifiedFields.join(", ")}}`, `${ONE_OF}, but multiple fields are set`));
@@ -77,14 +80,13 @@ export function validateSliceSpec(
   errors.push(...validateNodes(spec, path));
   if (isSet(spec.sharedCounters) && isSet(spec.devices))
     errors.push(invalid(path, "", "only one of `sharedCounters` or `devices` is allowed"));
+
   const devices = spec.devices ?? [];
   const hasLargeDevices = devices.some(
     (device) => (device.taints?.length ?? 0) > 0 || (device.consumesCounters?.length ?? 0) > 0,
   );
   // The list is reversed, so that the first of several devices with the same name wins.
-  const oldDevicesByName = new Map(
-    (old?.devices ?? []).map((device) => [device.name ?? "", device]).reverse() as [string, (typeof devices)[number]][],
-  );
+  const oldDevicesByName = new Map(old?.devices?.toReversed().map((device) => [device.name ?? "", device]));
   const perDevice = spec.perDeviceNodeSelection === true;
   return [
     ...errors,

@@ -12,6 +12,7 @@ import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate } from "../../validati
 const SYSTEM_PREFIX = "system-";
 const HIGHEST_USER_PRIORITY = 1_000_000_000;
 const SYSTEM_CRITICAL = 2 * HIGHEST_USER_PRIORITY;
+const PREEMPTION_POLICIES = ["PreemptLowerPriority", "Never"];
 
 /** The classes of every cluster, in the order in which they are created. */
 export const SYSTEM_PRIORITY_CLASSES: readonly {
@@ -58,9 +59,10 @@ function validate(object: PriorityClass): FieldError[] {
       );
   } else if (value > HIGHEST_USER_PRIORITY)
     errors.push(forbidden("value", `maximum allowed value of a user defined priority is ${HIGHEST_USER_PRIORITY}`));
+
   if (preemptionPolicy === "") errors.push(required("preemptionPolicy"));
-  else if (preemptionPolicy && preemptionPolicy !== "PreemptLowerPriority" && preemptionPolicy !== "Never")
-    errors.push(notSupported("preemptionPolicy", preemptionPolicy, ["PreemptLowerPriority", "Never"]));
+  else if (preemptionPolicy && !PREEMPTION_POLICIES.includes(preemptionPolicy))
+    errors.push(notSupported("preemptionPolicy", preemptionPolicy, PREEMPTION_POLICIES));
   return errors;
 }
 

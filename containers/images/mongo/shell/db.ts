@@ -5,6 +5,13 @@ import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js
 
 const batchOf = ({ cursor }: MongoDocument): readonly MongoDocument[] =>
   isDocument(cursor) && Array.isArray(cursor.firstBatch) ? cursor.firstBatch : [];
+
+/** Matches names that look like methods of a real collection: those in camel case, and the listed single words. */
+const COLLECTION_METHOD_NAME = /^[a-z]+[A-Z]|^(?:aggregate|distinct|explain|remove|save|update|validate|watch)$/;
+/** Matches names that look like methods of the real `db`, such as `createUser` or `logout`. */
+const DATABASE_METHOD_NAME =
+  /^(?:create|drop|grant|revoke|update|change|get|set|aggregate|auth|watch|fsync|kill|current)[A-Z]|^(?:aggregate|auth|watch|logout)$/;
+
 class Cursor extends ShellObject {
   protected readonly title = "cursor";
   private options: MongoDocument = {};
@@ -21,6 +28,8 @@ class Cursor extends ShellObject {
     this.options = { ...this.options, ...option };
     return this;
   }
+
+  /** Runs the query and returns its results. */
   value = async (): Promise<readonly MongoDocument[]> =>
     batchOf(await this.server.runCommand(this.db, { ...this.query, ...this.options }));
 
@@ -34,12 +43,14 @@ class Cursor extends ShellObject {
     readPref: () => this,
     toArray: () => this.value(),
     count: async () => (await this.value()).length,
-    forEach: async (run) => {
-      if (typeof run === "function") for (const document of await this.value()) await run(document);
+    forEach: async (callback) => {
+      if (typeof callback !== "function") return;
+      for (const document of await this.value()) await callback(document);
     },
-    map: async (run) => {
+    map: async (callback) => {
+      if (typeof callback !== "function") return [];
       const results: ScriptValue[] = [];
-      if (typeof run === "function") for (const document of await this.value()) results.push(await run(document));
+      for (const document of await this.value()) results.push(await callback(document));
       return results;
     },
   };
@@ -63,11 +74,12 @@ class Collection extends ShellObject {
   protected override fallbackProperty(name: string): ScriptValue {
     // `db.a.b` can mean the collection "a.b". An unknown name is reported as unsupported only if it looks like a
     // method.
-    return /^[a-z]+[A-Z]|^(?:aggregate|distinct|explain|remove|save|update|validate|watch)$/.test(name)
+    return COLLECTION_METHOD_NAME.test(name)
       ? super.fallbackProperty(name)
       : new Collection(this.server, this.db, `${this.name}.${name}`);
   }
 
+  /** Inserts documents and returns their IDs. */
   private async insert(documents: readonly ScriptValue[]): Promise<readonly MongoValue[]> {
     const documentsWithIds = documents.map((document) => ({
       _id: objectId(this.server.now()),
@@ -83,7 +95,7 @@ class Collection extends ShellObject {
     filter: ScriptValue,
     change: ScriptValue,
     options: ScriptValue,
-    multi: boolean,
+    { multi }: { readonly multi: boolean },
   ): Promise<MongoDocument> {
     const upsert = asDocument(options).upsert === true;
     const { n, nModified, upserted } = await this.server.runCommand(this.db, {
@@ -135,9 +147,9 @@ class Collection extends ShellObject {
     insert: this.insertAll,
     insertMany: this.insertAll,
     insertOne: async (document) => ({ acknowledged: true, insertedId: (await this.insert([document]))[0] }),
-    replaceOne: (filter, change, options) => this.update(filter, change, options, false),
-    updateMany: (filter, change, options) => this.update(filter, change, options, true),
-    updateOne: (filter, change, options) => this.update(filter, change, options, false),
+    replaceOne: (filter, change, options) => this.update(filter, change, options, { multi: false }),
+    updateMany: (filter, change, options) => this.update(filter, change, options, { multi: true }),
+    updateOne: (filter, change, options) => this.update(filter, change, options, { multi: false }),
   };
 }
 
@@ -160,9 +172,7 @@ export class MongoshDatabase extends ShellObject {
 
   /** Reports unsupported methods of the real `db`. Any other name is a collection. */
   protected override fallbackProperty(name: string): ScriptValue {
-    return /^(?:create|drop|grant|revoke|update|change|get|set|aggregate|auth|watch|fsync|kill|current)[A-Z]|^(?:aggregate|auth|watch|logout)$/.test(
-      name,
-    )
+    return DATABASE_METHOD_NAME.test(name)
       ? super.fallbackProperty(name)
       : new Collection(this.server, this.currentName, name);
   }

@@ -9,6 +9,7 @@ export interface MongoshOptions {
   readonly db: string;
   /** The code given with `--eval`. */
   readonly scripts: readonly string[];
+  /** The script files to run. */
   readonly files: readonly string[];
   /**
    * Whether the URL starts with `mongodb+srv://`. If so, `hosts` holds one DNS name, whose SRV records list the

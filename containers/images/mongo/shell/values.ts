@@ -12,6 +12,7 @@ export abstract class ScriptObject {
   text(): string {
     return "[object Object]";
   }
+  /** Makes JSON.stringify omit the object. */
   toJSON(): undefined {}
 }
 export type ScriptValue =
@@ -27,6 +28,7 @@ export type ScriptValue =
 
 export class ScriptError extends Error {
   constructor(
+    /** The error's name, such as `TypeError`. */
     readonly title: string,
     message: string,
     /** Properties of the error object that a script catches. */
@@ -39,9 +41,9 @@ export class ScriptError extends Error {
 export const isTruthy = (value: ScriptValue): boolean => Boolean(value);
 export const valueToString = (value: ScriptValue): string => {
   if (value instanceof ScriptObject) return value.text();
-  if (typeof value === "object" && value !== null)
-    return specialType(value as MongoDocument) ? String(Object.values(value)[0]) : JSON.stringify(value);
-  return String(value);
+  if (typeof value !== "object" || value === null) return String(value);
+  // A special type, such as a date or an object ID, keeps its text in its only field.
+  return specialType(value as MongoDocument) ? String(Object.values(value)[0]) : JSON.stringify(value);
 };
 
 export const requireFunction = (value: ScriptValue, name: string): MongoshFunction => {
@@ -49,40 +51,40 @@ export const requireFunction = (value: ScriptValue, name: string): MongoshFuncti
   return value;
 };
 
-type Method = (...args: readonly ScriptValue[]) => ScriptValue | Promise<ScriptValue>;
+type MongoshMethods = Readonly<Record<string, MongoshFunction>>;
+
+/**
+ * Calls a script's callback for each item, and returns the items for which it is truthy. Stops after `limit` matches.
+ */
+async function collectMatches(
+  list: readonly ScriptValue[],
+  callback: ScriptValue,
+  { limit = Number.POSITIVE_INFINITY } = {},
+): Promise<readonly ScriptValue[]> {
+  const found: ScriptValue[] = [];
+  for (const [i, item] of list.entries()) {
+    const result = await requireFunction(callback, "callback")(item, i);
+    if (isTruthy(result)) found.push(item);
+    if (found.length === limit) break;
+  }
+  return found;
+}
 
 /** Array methods. They are asynchronous, because a callback may query the server. */
-function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Method>> {
-  const iterate = async (
-    callback: ScriptValue,
-    shouldContinue: (result: ScriptValue, item: ScriptValue) => boolean = () => true,
-  ): Promise<undefined> => {
-    for (const [i, item] of list.entries())
-      if (!shouldContinue(await requireFunction(callback, "callback")(item, i), item)) return undefined;
-    return undefined;
-  };
-  const collectMatches = async (callback: ScriptValue, stopsAtFirst: boolean): Promise<readonly ScriptValue[]> => {
-    const found: ScriptValue[] = [];
-    await iterate(callback, (result, item) => {
-      if (isTruthy(result)) found.push(item);
-      return !(stopsAtFirst && found.length > 0);
-    });
-    return found;
-  };
+function listMethods(list: readonly ScriptValue[]): MongoshMethods {
   return {
     async map(callback) {
       const results: ScriptValue[] = [];
-      await iterate(callback, (result) => {
-        results.push(result);
-        return true;
-      });
+      for (const [i, item] of list.entries()) results.push(await requireFunction(callback, "callback")(item, i));
       return results;
     },
-    forEach: (callback) => iterate(callback),
-    filter: (callback) => collectMatches(callback, false),
-    find: async (callback) => (await collectMatches(callback, true))[0],
-    some: async (callback) => (await collectMatches(callback, true)).length > 0,
-    every: async (callback) => (await collectMatches(callback, false)).length === list.length,
+    async forEach(callback): Promise<undefined> {
+      for (const [i, item] of list.entries()) await requireFunction(callback, "callback")(item, i);
+    },
+    filter: (callback) => collectMatches(list, callback),
+    find: async (callback) => (await collectMatches(list, callback, { limit: 1 }))[0],
+    some: async (callback) => (await collectMatches(list, callback, { limit: 1 })).length > 0,
+    every: async (callback) => (await collectMatches(list, callback)).length === list.length,
     includes: (item) => list.includes(item),
     indexOf: (item) => list.indexOf(item),
     join: (separator = ",") => list.map(valueToString).join(valueToString(separator)),
@@ -92,7 +94,7 @@ function listMethods(list: readonly ScriptValue[]): Readonly<Record<string, Meth
   };
 }
 
-const textMethods = (text: string): Readonly<Record<string, Method>> => ({
+const textMethods = (text: string): MongoshMethods => ({
   split: (separator) => text.split(valueToString(separator)),
   includes: (part) => text.includes(valueToString(part)),
   startsWith: (part) => text.startsWith(valueToString(part)),
@@ -105,6 +107,7 @@ const textMethods = (text: string): Readonly<Record<string, Method>> => ({
   toUpperCase: () => text.toUpperCase(),
 });
 
+/** Evaluates `object.name` in a script. */
 export function getMember(object: ScriptValue, name: string): ScriptValue {
   if (object === null || object === undefined)
     throw new ScriptError("TypeError", `Cannot read properties of ${String(object)} (reading '${name}')`);
@@ -112,7 +115,8 @@ export function getMember(object: ScriptValue, name: string): ScriptValue {
   if (name === "length" && (typeof object === "string" || Array.isArray(object))) return object.length;
   if (typeof object === "object" && Object.hasOwn(object, name))
     return (object as Readonly<Record<string, ScriptValue>>)[name];
-  let methods: Readonly<Record<string, Method>> = {};
+
+  let methods: MongoshMethods = {};
   if (typeof object === "string") methods = textMethods(object);
   else if (Array.isArray(object)) methods = listMethods(object as readonly ScriptValue[]);
   if (Object.hasOwn(methods, name)) return methods[name];
@@ -123,12 +127,17 @@ export function getMember(object: ScriptValue, name: string): ScriptValue {
 
 export const numberOf = (value: ScriptValue): number =>
   Number(typeof value === "object" ? valueToString(value) : value);
+
+/** Approximates JavaScript's `==`: null equals undefined, and other values of different types are compared as text. */
+function isLooselyEqual(left: ScriptValue, right: ScriptValue): boolean {
+  if (left === right) return true;
+  if (left == null || right == null) return left == null && right == null;
+  return typeof left !== typeof right && valueToString(left) === valueToString(right);
+}
+
 export const OPERATORS: Readonly<Record<string, (left: ScriptValue, right: ScriptValue) => ScriptValue>> = {
-  "==": (left, right) =>
-    left === right ||
-    (left ?? null) === (right ?? null) ||
-    (typeof left !== typeof right && left != null && right != null && valueToString(left) === valueToString(right)),
-  "!=": (left, right) => !OPERATORS["=="](left, right),
+  "==": isLooselyEqual,
+  "!=": (left, right) => !isLooselyEqual(left, right),
   "===": (left, right) => left === right,
   "!==": (left, right) => left !== right,
   "<": (left, right) =>

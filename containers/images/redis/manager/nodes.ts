@@ -34,6 +34,13 @@ export const hostPortOf = ({ host, port }: Pick<ManagedNode, "host" | "port">): 
 const expandSlotRanges = ({ slots }: StoredNode): Set<number> =>
   new Set(slots.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, i) => from + i)));
 
+/** Formats slots as ranges, such as `[0-5460],[6000]`. */
+function formatSlotRanges({ id, slots }: ManagedNode): string {
+  const ownerBySlot = Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined));
+  const ranges = rangesByOwner(ownerBySlot).get(id) ?? [];
+  return ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
+}
+
 export class ClusterManager {
   nodes: ManagedNode[] = [];
   /** The number of problems found. */
@@ -85,6 +92,12 @@ export class ClusterManager {
     throw new ManagerError("");
   }
 
+  /** Asks a node for all the nodes that it knows, including itself. */
+  private async listKnownNodes(node: Pick<ManagedNode, "client" | "host" | "port">): Promise<readonly StoredNode[]> {
+    const reply = await this.request(node, "CLUSTER", "NODES");
+    return readNodesFile(String(reply))?.nodes ?? [];
+  }
+
   /** Connects to one node and lists its peers, without connecting to them. */
   async connect(
     host: string,
@@ -93,12 +106,14 @@ export class ClusterManager {
     const client = new RedisClient(this.process, { ...this.options, host, port, db: 0 });
     this.clients.push(client);
     await client.ensureConnected();
+
     const info = String(await this.request({ client, host, port }, "INFO"));
     if (!info.includes("cluster_enabled:1")) {
       await this.log("error", `[ERR] Node ${host}:${port} is not configured as a cluster node.`);
       throw new ManagerError("");
     }
-    const all = readNodesFile(String(await this.request({ client, host, port }, "CLUSTER", "NODES")))?.nodes ?? [];
+
+    const all = await this.listKnownNodes({ client, host, port });
     const me = all.find(({ isMe }) => isMe);
     if (!me) throw new ManagerError("Error: invalid CLUSTER NODES reply\n");
     const flags = me.flags.filter((flag) => flag !== "myself");
@@ -119,9 +134,11 @@ export class ClusterManager {
         await this.process.stderr.write(error.message);
       }
     }
-    for (const { main, ...peer } of this.nodes)
+
+    for (const { main, ...peer } of this.nodes) {
       if (main && !this.find(main))
         await this.log("warning", `*** WARNING: ${hostPortOf(peer)} claims to be slave of unknown node ID ${main}.`);
+    }
   }
 
   /** Connects to a node that is about to join a cluster. Throws ManagerError if it already has data or peers. */
@@ -147,24 +164,24 @@ export class ClusterManager {
    * Describes a node. `isPlanned` marks a replica that is not yet attached to its master. Source:
    * clusterManagerNodeInfo.
    */
-  describe({ id, slots, flags, main, ...node }: ManagedNode, indent = "", isPlanned = false): string {
-    if (isPlanned && main) return `${indent}S: ${id} ${hostPortOf(node)}\n${indent}   replicates ${main}\n`;
-    const ranges =
-      rangesByOwner(Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined))).get(id) ?? [];
-    const rangesText = ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
+  describe(node: ManagedNode, indent = "", isPlanned = false): string {
+    const { id, slots, flags, main } = node;
+    const lines = [`${main ? "S" : "M"}: ${id} ${hostPortOf(node)}`];
+
+    const isPlannedReplica = isPlanned && main;
+    if (!isPlannedReplica) lines.push(`   slots:${formatSlotRanges(node)} (${slots.size} slots) ${flags.join(",")}`);
+
     const replicas = this.countReplicas(id);
-    let lastLine: string;
-    if (main) lastLine = `${indent}   replicates ${main}\n`;
-    else if (replicas > 0 && !isPlanned) lastLine = `${indent}   ${replicas} additional replica(s)\n`;
-    else lastLine = "";
-    return `${indent}${main ? "S" : "M"}: ${id} ${hostPortOf(node)}\n${indent}   slots:${rangesText} (${slots.size} slots) ${flags.join(",")}\n${lastLine}`;
+    if (main) lines.push(`   replicates ${main}`);
+    else if (replicas > 0 && !isPlanned) lines.push(`   ${replicas} additional replica(s)`);
+    return lines.map((line) => `${indent}${line}\n`).join("");
   }
 
   /** Whether all nodes agree on which master owns each slot. */
   async isConsistent(): Promise<boolean> {
     const views = new Set<string>();
     for (const node of this.nodes) {
-      const stored = readNodesFile(String(await this.request(node, "CLUSTER", "NODES")))?.nodes ?? [];
+      const stored = await this.listKnownNodes(node);
       const owners = stored.flatMap(({ id, slots }) => (slots.length > 0 ? [`${id}:${slots.join()}`] : []));
       views.add(owners.sort().join("|"));
     }

@@ -16,9 +16,21 @@ import {
   Untyped,
 } from "./values.js";
 
-/** A jump target whose address is filled in later. */
+/** A jump target. A jump can be emitted before its target is known, so `bindLabel` fills in the address later. */
 export interface Label {
+  /** The index of the target instruction. */
   at: number;
+}
+
+export const createLabel = (): Label => ({ at: 0 });
+
+/**
+ * The entry point of a user-defined function. A call may be compiled before the function, so calls read it only at run
+ * time.
+ */
+export interface AwkFunctionEntry extends Label {
+  /** The number of local variables, including parameters and temporary variables. */
+  frameSize: number;
 }
 
 /**
@@ -32,20 +44,21 @@ interface AwkStorage {
   store(machine: AwkMachine, value: AwkValue): void;
 }
 
+/** The storage of `$0`. It needs no field number on the stack. */
+const RECORD_STORAGE: AwkStorage = {
+  load: (machine) => machine.record.recordText(),
+  store: (machine, value) => machine.record.set(machine.text(value)),
+};
+
 /** Compiles expressions into instructions. Each expression leaves its value on the stack. */
 export class ExpressionCompiler {
   readonly instructions: AwkInstruction[] = [];
-  /**
-   * For each user-defined function, the address of its first instruction and its number of local variables. Both are
-   * held in Labels that are filled in later, because a call may be compiled before the function.
-   */
-  readonly functionEntries = new Map<string, Label & { readonly frameSize: Label }>();
+  readonly functionEntries = new Map<string, AwkFunctionEntry>();
   /** The local variable names of the function being compiled. */
   protected locals: string[] = [];
-  protected frameSize: Label | undefined;
 
   constructor(readonly functions: ReadonlyMap<string, AwkFunction>) {
-    for (const name of functions.keys()) this.functionEntries.set(name, { at: 0, frameSize: { at: 0 } });
+    for (const name of functions.keys()) this.functionEntries.set(name, { at: 0, frameSize: 0 });
   }
 
   emit(step: AwkInstruction): void {
@@ -65,6 +78,7 @@ export class ExpressionCompiler {
     });
   }
 
+  /** Makes a label point to the next instruction that is emitted. */
   bindLabel(label: Label): void {
     label.at = this.instructions.length;
   }
@@ -111,42 +125,18 @@ export class ExpressionCompiler {
       case "assign":
         this.compileAssignment(node);
         return;
-      case "step": {
-        const storage = this.compileTarget(node.to);
-        this.emit((machine) => {
-          const before = toNumber(storage.load(machine));
-          storage.store(machine, before + node.delta);
-          machine.push(node.isPrefix ? before + node.delta : before);
-        });
+      case "step":
+        this.compileIncrement(node);
         return;
-      }
-      case "choice": {
-        const elseLabel = { at: 0 };
-        const endLabel = { at: 0 };
-        this.compileExpression(node.condition);
-        this.jumpIf(false, elseLabel);
-        this.compileExpression(node.whenTrue);
-        this.jump(endLabel);
-        this.bindLabel(elseLabel);
-        this.compileExpression(node.whenFalse);
-        this.bindLabel(endLabel);
+      case "choice":
+        this.compileConditional(node);
         return;
-      }
       case "and":
-      case "or": {
-        const shortCircuitLabel = { at: 0 };
-        const endLabel = { at: 0 };
-        const shortCircuitValue = node.kind === "or";
-        this.compileExpression(node.left);
-        this.jumpIf(shortCircuitValue, shortCircuitLabel);
-        this.compileExpression(node.right);
-        this.emit((machine) => machine.push(isTrue(machine.pop()) ? 1 : 0));
-        this.jump(endLabel);
-        this.bindLabel(shortCircuitLabel);
-        this.emit((machine) => machine.push(shortCircuitValue ? 1 : 0));
-        this.bindLabel(endLabel);
+        this.compileShortCircuit(node.left, node.right, { stopsAt: false });
         return;
-      }
+      case "or":
+        this.compileShortCircuit(node.left, node.right, { stopsAt: true });
+        return;
       case "binary": {
         this.compileExpression(node.left);
         this.compileExpression(node.right);
@@ -184,6 +174,45 @@ export class ExpressionCompiler {
     }
   }
 
+  /** Compiles `++` or `--`. */
+  private compileIncrement(node: Extract<AwkExpression, { kind: "step" }>): void {
+    const storage = this.compileTarget(node.to);
+    this.emit((machine) => {
+      const before = toNumber(storage.load(machine));
+      storage.store(machine, before + node.delta);
+      machine.push(node.isPrefix ? before + node.delta : before);
+    });
+  }
+
+  /** Compiles `condition ? whenTrue : whenFalse`. */
+  private compileConditional(node: Extract<AwkExpression, { kind: "choice" }>): void {
+    const elseLabel = createLabel();
+    const endLabel = createLabel();
+    this.compileExpression(node.condition);
+    this.jumpIf(false, elseLabel);
+    this.compileExpression(node.whenTrue);
+    this.jump(endLabel);
+    this.bindLabel(elseLabel);
+    this.compileExpression(node.whenFalse);
+    this.bindLabel(endLabel);
+  }
+
+  /** Compiles `&&` or `||`. If the truth of `left` equals `stopsAt`, that is the result, and `right` is skipped. */
+  private compileShortCircuit(left: AwkExpression, right: AwkExpression, { stopsAt }: { stopsAt: boolean }): void {
+    const shortCircuitLabel = createLabel();
+    const endLabel = createLabel();
+    this.compileExpression(left);
+    this.jumpIf(stopsAt, shortCircuitLabel);
+
+    this.compileExpression(right);
+    this.emit((machine) => machine.push(isTrue(machine.pop()) ? 1 : 0));
+    this.jump(endLabel);
+
+    this.bindLabel(shortCircuitLabel);
+    this.emit((machine) => machine.push(stopsAt ? 1 : 0));
+    this.bindLabel(endLabel);
+  }
+
   /**
    * Compiles an expression that is used as a pattern. A regex literal then yields the regex itself, instead of being
    * matched against `$0`.
@@ -193,6 +222,7 @@ export class ExpressionCompiler {
     else this.compileExpression(node);
   }
 
+  /** Emits the instructions that push a target's array key or field number, and returns the target's accessors. */
   compileTarget(node: AwkTarget): AwkStorage {
     if (node.kind === "name") {
       const getVariable = this.resolveVariable(node.name);
@@ -221,7 +251,7 @@ export class ExpressionCompiler {
         const array = requireArray(getVariable(machine));
         const key = machine.stack.at(-1) as string;
         const value = array.get(key);
-        // in awk, reading an element creates it
+        // In awk, reading an element creates it.
         if (value === undefined && !array.has(key)) machine.setElement(array, key, undefined);
         return value;
       },
@@ -231,9 +261,11 @@ export class ExpressionCompiler {
 
   private compileAssignment({ operator, to, value }: Extract<AwkExpression, { kind: "assign" }>): void {
     const storage = this.compileTarget(to);
-    if (operator !== "=") this.emit((machine) => machine.push(storage.load(machine)));
+    // A compound assignment, such as `+=`, applies the operator before the `=` to the old value.
+    const isCompound = operator !== "=";
+    if (isCompound) this.emit((machine) => machine.push(storage.load(machine)));
     this.compileExpression(value);
-    if (operator !== "=") this.emit(binary(operator.slice(0, -1)));
+    if (isCompound) this.emit(binary(operator.slice(0, -1)));
     this.emit((machine) => {
       const result = machine.pop();
       storage.store(machine, result);
@@ -242,20 +274,19 @@ export class ExpressionCompiler {
   }
 
   private compileGetline({ from, to }: Extract<AwkExpression, { kind: "getline" }>): void {
-    const storage: AwkStorage = to
-      ? this.compileTarget(to)
-      : {
-          load: (machine) => machine.record.recordText(),
-          store: (machine, value) => machine.record.set(machine.text(value)),
-        };
+    const storage = to ? this.compileTarget(to) : RECORD_STORAGE;
     const hasKeyOnStack = to !== undefined && to.kind !== "name";
     if (from) this.compileExpression(from.source);
     this.emit(async (machine) => {
       // `readLine` returns the line, or else getline's numeric result for the end of input or an error.
       const line = await machine.readLine(from?.kind ?? "main", from ? machine.popText() : "");
-      if (typeof line === "object") storage.store(machine, line as InputText);
-      else if (hasKeyOnStack) machine.pop();
-      machine.push(typeof line === "object" ? 1 : line);
+      if (typeof line === "object") {
+        storage.store(machine, line as InputText);
+        machine.push(1);
+      } else {
+        if (hasKeyOnStack) machine.pop();
+        machine.push(line);
+      }
     });
   }
 
@@ -267,24 +298,30 @@ export class ExpressionCompiler {
     }
     if (node.args.length > callee.parameters.length)
       throw new CommandError(`cmd. line:${node.line}: Too many arguments for '${node.name}'`);
-    const entry = this.functionEntries.get(node.name) as Label & { readonly frameSize: Label };
+
+    const entry = this.functionEntries.get(node.name) as AwkFunctionEntry;
     for (const arg of node.args) {
-      if (arg.kind !== "name") this.compileExpression(arg);
-      else {
-        // arrays, and variables that may become one, are passed by reference
-        const getVariable = this.resolveVariable(arg.name);
-        this.emit((machine) => {
-          const variable = getVariable(machine);
-          machine.push(variable.value === undefined ? new Untyped(variable) : variable.value);
-        });
-      }
+      if (arg.kind === "name") this.compileVariableArgument(arg.name);
+      else this.compileExpression(arg);
     }
     const count = node.args.length;
     this.emit((machine) => {
       const frame: AwkVariable[] =
         count > 0 ? machine.stack.splice(-count).map((value) => ({ value: value as AwkVariable["value"] })) : [];
-      while (frame.length < entry.frameSize.at) frame.push({ value: undefined });
+      while (frame.length < entry.frameSize) frame.push({ value: undefined });
       machine.call(entry.at, frame);
+    });
+  }
+
+  /**
+   * Passes a variable to a function. Arrays are passed by reference, and so are unset variables, which may become
+   * arrays.
+   */
+  private compileVariableArgument(name: string): void {
+    const getVariable = this.resolveVariable(name);
+    this.emit((machine) => {
+      const variable = getVariable(machine);
+      machine.push(variable.value === undefined ? new Untyped(variable) : variable.value);
     });
   }
 }

@@ -5,20 +5,20 @@ import { formatValues } from "./printf.js";
 import { type AwkValue, toNumber } from "./values.js";
 
 interface AwkBuiltin {
-  /** The minimum number of arguments. */
+  /** The minimum and maximum number of arguments. */
   readonly min: number;
   readonly max: number;
   run(machine: AwkMachine, values: readonly AwkValue[]): AwkValue | Promise<AwkValue>;
 }
 
 const defineBuiltin = (min: number, max: number, run: AwkBuiltin["run"]): AwkBuiltin => ({ min, max, run });
-const mathBuiltin = (calculate: (...numbers: number[]) => number, count = 1): AwkBuiltin => ({
-  min: count,
-  max: count,
-  run: (_, values) => calculate(...values.map(toNumber)),
-});
+const mathBuiltin = (calculate: (...numbers: number[]) => number, argumentCount = 1): AwkBuiltin =>
+  defineBuiltin(argumentCount, argumentCount, (_, values) => calculate(...values.map(toNumber)));
+
+const toBigInt = (value: number): bigint => BigInt(Math.trunc(value));
+const toUnsigned64 = (value: bigint): number => Number(BigInt.asUintN(64, value));
 const bitwiseBuiltin = (calculate: (a: bigint, b: bigint) => bigint): AwkBuiltin =>
-  mathBuiltin((a, b) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(a)), BigInt(Math.trunc(b))))), 2);
+  mathBuiltin((a, b) => toUnsigned64(calculate(toBigInt(a), toBigInt(b))), 2);
 
 /** Returns the next pseudo-random number in [0, 1), using Mulberry32. The sequence depends only on the seed. */
 function random(machine: AwkMachine): number {
@@ -30,9 +30,10 @@ function random(machine: AwkMachine): number {
 
 /** Implements `substr`. As POSIX requires, the start and length are rounded, and the range is clamped to the string. */
 function substr(text: string, from: number, length: number): string {
-  const first = Math.round(from);
-  const last = length === Number.POSITIVE_INFINITY ? text.length + 1 : first + Math.round(length);
-  return text.slice(Math.max(0, first - 1), Math.max(0, last - 1));
+  // awk's positions start at 1.
+  const start = Math.round(from);
+  const end = length === Number.POSITIVE_INFINITY ? text.length + 1 : start + Math.round(length);
+  return text.slice(Math.max(0, start - 1), Math.max(0, end - 1));
 }
 
 export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
@@ -48,7 +49,7 @@ export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
   xor: bitwiseBuiltin((a, b) => a ^ b),
   lshift: bitwiseBuiltin((a, b) => a << b),
   rshift: bitwiseBuiltin((a, b) => a >> b),
-  compl: mathBuiltin((value) => Number(BigInt.asUintN(64, ~BigInt(Math.trunc(value))))),
+  compl: mathBuiltin((value) => toUnsigned64(~toBigInt(value))),
   rand: defineBuiltin(0, 0, random),
   srand: defineBuiltin(0, 1, (machine, [seed]) => {
     const before = machine.seed;

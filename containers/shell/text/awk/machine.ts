@@ -31,6 +31,22 @@ const MAX_FRAMES = 20_000;
 /** After this many instructions, the machine checks whether it should yield to the event loop. */
 const STEPS_PER_YIELD = 2000;
 
+/** The initial values of awk's built-in variables. */
+const BUILTIN_VARIABLES = {
+  FS: " ",
+  OFS: " ",
+  ORS: "\n",
+  RS: "\n",
+  CONVFMT: "%.6g",
+  OFMT: "%.6g",
+  SUBSEP: "\x1c",
+  NR: 0,
+  FNR: 0,
+  RSTART: 0,
+  RLENGTH: -1,
+  FILENAME: "",
+};
+
 /** The records of awk's input files. Both the main loop and a plain `getline` read from it. */
 export interface MainInput {
   next(): Promise<string | undefined>;
@@ -52,6 +68,7 @@ export class AwkMachine {
   stopReason: AwkJump | undefined;
   exitCode = 0;
   main: MainInput | undefined;
+  /** The seed that `srand()` last set. */
   seed = 0;
   /** The state of the generator behind `rand()`. */
   randomState = 0;
@@ -67,22 +84,10 @@ export class AwkMachine {
     private readonly instructions: readonly AwkInstruction[],
   ) {
     this.memory = new VariableMemory(process, () => this.measureMemory());
-    const initial = {
-      FS: " ",
-      OFS: " ",
-      ORS: "\n",
-      RS: "\n",
-      CONVFMT: "%.6g",
-      OFMT: "%.6g",
-      SUBSEP: "\x1c",
-      NR: 0,
-      FNR: 0,
-      RSTART: 0,
-      RLENGTH: -1,
-      FILENAME: "",
-    };
-    for (const [name, value] of Object.entries(initial)) this.globalVariable(name).value = value;
-    [this.convfmt, this.subsep] = [this.globalVariable("CONVFMT"), this.globalVariable("SUBSEP")];
+    for (const [name, value] of Object.entries(BUILTIN_VARIABLES)) this.globalVariable(name).value = value;
+    this.convfmt = this.globalVariable("CONVFMT");
+    this.subsep = this.globalVariable("SUBSEP");
+
     const record = new RecordFields({
       FS: this.globalVariable("FS"),
       OFS: this.globalVariable("OFS"),
@@ -98,6 +103,7 @@ export class AwkMachine {
         record.resize(toNumber(count as AwkValue));
       },
     });
+
     const environment = [...process.env].map(([name, value]): [string, AwkValue] => [
       toBinaryString(name),
       new InputText(toBinaryString(value)),
@@ -121,10 +127,8 @@ export class AwkMachine {
   private measureMemory(): number {
     const variables = [...this.globals.values(), ...this.locals, ...this.frames.flatMap((frame) => frame.locals)];
     // An array that was passed to a function is held by several variables. The Set makes sure that it is counted once.
-    return [...new Set(variables.map(({ value }) => value))].reduce(
-      (sum: number, value) => sum + estimateSize(value),
-      0,
-    );
+    const values = new Set(variables.map(({ value }) => value));
+    return [...values].reduce((sum: number, value) => sum + estimateSize(value), 0);
   }
 
   /** Runs from an instruction index until the program ends or stops. Returns a promise only when it must wait. */
@@ -218,15 +222,21 @@ export class AwkMachine {
     throw new CommandError(fromBinaryString(text));
   }
 
-  private async resume(first: Promise<void>): Promise<void> {
-    for (let wait: Promise<void> | undefined = first; wait; wait = this.runUntilBlocked()) await wait;
+  private async resume(firstWait: Promise<void>): Promise<void> {
+    let wait: Promise<void> | undefined = firstWait;
+    while (wait) {
+      await wait;
+      wait = this.runUntilBlocked();
+    }
   }
 
   private runUntilBlocked(): Promise<void> | undefined {
     while (this.programCounter >= 0) {
       const wait = this.instructions[this.programCounter++](this);
       if (wait) return wait;
-      if (--this.stepsLeft > 0) continue;
+
+      this.stepsLeft--;
+      if (this.stepsLeft > 0) continue;
       this.stepsLeft = STEPS_PER_YIELD;
       const turn = this.process.turn();
       if (turn) return turn;

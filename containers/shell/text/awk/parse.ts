@@ -11,11 +11,13 @@ export class AwkParser extends ExpressionParser {
   private readonly functions = new Map<string, AwkFunction>();
 
   parse(): AwkProgram {
-    for (this.skipTerminators(); this.token.kind !== "end"; this.skipTerminators()) {
+    this.skipTerminators();
+    while (this.token.kind !== "end") {
       if (this.accept("BEGIN")) this.begin.push(this.parseBlock());
       else if (this.accept("END")) this.end.push(this.parseBlock());
       else if (this.accept("function", "func")) this.parseFunction();
       else this.parseRule();
+      this.skipTerminators();
     }
     const { begin, rules, end, functions } = this;
     return { begin, rules, end, functions };
@@ -26,6 +28,7 @@ export class AwkParser extends ExpressionParser {
   }
 
   private parseFunction(): void {
+    // A name that is directly followed by `(` has the token kind "function".
     const name = this.expectName("name", "function");
     this.expect("(");
     const parameters: string[] = [];
@@ -52,7 +55,11 @@ export class AwkParser extends ExpressionParser {
   private parseBlock(): AwkStatement {
     this.expect("{");
     const statements: AwkStatement[] = [];
-    for (this.skipTerminators(); !this.accept("}"); this.skipTerminators()) statements.push(this.parseStatement());
+    this.skipTerminators();
+    while (!this.accept("}")) {
+      statements.push(this.parseStatement());
+      this.skipTerminators();
+    }
     return { kind: "block", statements };
   }
 
@@ -63,7 +70,7 @@ export class AwkParser extends ExpressionParser {
     if (this.accept("if")) return this.parseIf();
     if (this.accept("while")) {
       const condition = this.parseCondition();
-      return { kind: "loop", condition, body: this.accept(";") ? { kind: "block", statements: [] } : this.parseBody() };
+      return { kind: "loop", condition, body: this.parseBody() };
     }
     if (this.accept("do")) {
       const body = this.parseBody();
@@ -99,7 +106,7 @@ export class AwkParser extends ExpressionParser {
   private parseIf(): AwkStatement {
     const condition = this.parseCondition();
     const whenTrue = this.parseBody();
-    // an `else` may be on a later line
+    // An `else` may be on a later line.
     this.skipTerminators();
     if (!this.accept("else")) return { kind: "if", condition, whenTrue };
     return { kind: "if", condition, whenTrue, whenFalse: this.parseBody() };
@@ -115,22 +122,19 @@ export class AwkParser extends ExpressionParser {
       this.expect(")");
       return { kind: "each", name, array, body: this.parseBody() };
     }
-    const parseClause = <T>(end: string, read: () => T): T | undefined => {
-      const clause = this.isAt(end) ? undefined : read();
-      this.expect(end);
-      if (end === ";") this.skipNewlines();
-      return clause;
-    };
-    const first = parseClause(";", () => this.parseSimpleStatement());
-    const condition = parseClause(";", () => this.parseExpression());
-    const step = parseClause(")", () => this.parseSimpleStatement());
-    return {
-      kind: "loop",
-      init: first,
-      condition,
-      step,
-      body: this.accept(";") ? { kind: "block", statements: [] } : this.parseBody(),
-    };
+
+    const init = this.parseForClause(";", () => this.parseSimpleStatement());
+    const condition = this.parseForClause(";", () => this.parseExpression());
+    const step = this.parseForClause(")", () => this.parseSimpleStatement());
+    return { kind: "loop", init, condition, step, body: this.parseBody() };
+  }
+
+  /** Parses one of the three clauses of a `for` loop, which may be empty, and the `end` symbol after it. */
+  private parseForClause<T>(end: string, read: () => T): T | undefined {
+    const clause = this.isAt(end) ? undefined : read();
+    this.expect(end);
+    if (end === ";") this.skipNewlines();
+    return clause;
   }
 
   private parseSimpleStatement(): AwkStatement {
@@ -138,22 +142,19 @@ export class AwkParser extends ExpressionParser {
       const kind = this.advance().text as "print" | "printf";
       const items = this.parsePrintItems();
       if (!this.isAt(">", ">>", "|")) return { kind, items };
-      return { kind, items, to: { operator: this.advance().text as ">", target: this.parseRedirectTarget() } };
+      const operator = this.advance().text as ">" | ">>" | "|";
+      return { kind, items, to: { operator, target: this.parseRedirectTarget() } };
     }
     if (this.isAt("next", "nextfile", "break", "continue")) return { kind: this.advance().text as "next" };
     if (this.isAt("exit", "return")) {
       const kind = this.advance().text as "exit";
-      return {
-        kind,
-        value:
-          this.token.kind === "newline" || this.token.kind === "end" || this.isAt(";", "}")
-            ? undefined
-            : this.parseExpression(),
-      };
+      const isAtStatementEnd = this.token.kind === "newline" || this.token.kind === "end" || this.isAt(";", "}");
+      return { kind, value: isAtStatementEnd ? undefined : this.parseExpression() };
     }
     if (this.accept("delete")) {
       const name = this.expectName();
-      return { kind: "delete", name, ...(this.accept("[") && { keys: this.parseList("]") }) };
+      if (!this.accept("[")) return { kind: "delete", name };
+      return { kind: "delete", name, keys: this.parseList("]") };
     }
     return { kind: "expression", operand: this.parseExpression() };
   }

@@ -1,8 +1,8 @@
 import { CommandError } from "../../options.js";
-import { ExpressionCompiler, type Label } from "./compiler.js";
+import { type AwkFunctionEntry, createLabel, ExpressionCompiler, type Label } from "./compiler.js";
 import type { AwkJump, AwkMachine } from "./machine.js";
 import { formatValues } from "./printf.js";
-import type { AwkProgram, AwkRule, AwkStatement } from "./tree.js";
+import type { AwkFunction, AwkProgram, AwkRule, AwkStatement } from "./tree.js";
 import { type AwkValue, type AwkVariable, isTrue, requireArray, toText } from "./values.js";
 
 interface AwkLoop {
@@ -17,56 +17,60 @@ export interface AwkEntryPoints {
   readonly end?: number;
 }
 
-/**
- * Compiles statements into instructions for AwkMachine. A label is a jump target: it is created as `{ at: 0 }`, and
- * `bindLabel` fills in its address later. `frameSize` also has the type Label, but its `at` counts the current
- * function's local variables.
- */
+/** Compiles statements into instructions for AwkMachine. */
 export class Compiler extends ExpressionCompiler {
+  /** The loops around the statement being compiled, the innermost last. */
   private readonly loops: AwkLoop[] = [];
+  private currentFunction: AwkFunctionEntry | undefined;
   private hiddenVariableCount = 0;
 
   program(program: AwkProgram): AwkEntryPoints {
-    for (const [name, { parameters, body }] of program.functions) {
-      const entry = this.functionEntries.get(name) as Label & { readonly frameSize: Label };
-      this.bindLabel(entry);
-      this.locals = [...parameters];
-      this.frameSize = entry.frameSize;
-      this.frameSize.at = parameters.length;
-      this.compileStatement(body);
-      this.emit((machine) => {
-        machine.popFrame();
-        machine.push(undefined);
-      });
-    }
-    this.locals = [];
-    this.frameSize = undefined;
-    const compileSection = (compile: () => void): number => {
-      const at = this.instructions.length;
-      compile();
-      this.emit((machine) => machine.stop());
-      return at;
-    };
-    const compileAll = (statements: readonly AwkStatement[]) => () => {
-      for (const child of statements) this.compileStatement(child);
-    };
-    const compileRules = (): void => {
-      for (const rule of program.rules) this.compileRule(rule);
-    };
+    for (const [name, definition] of program.functions) this.compileFunction(name, definition);
     return {
-      begin: program.begin.length > 0 ? compileSection(compileAll(program.begin)) : undefined,
-      rules: program.rules.length > 0 ? compileSection(compileRules) : undefined,
-      end: program.end.length > 0 ? compileSection(compileAll(program.end)) : undefined,
+      begin: this.compileSection(program.begin, (statement) => this.compileStatement(statement)),
+      rules: this.compileSection(program.rules, (rule) => this.compileRule(rule)),
+      end: this.compileSection(program.end, (statement) => this.compileStatement(statement)),
     };
+  }
+
+  private compileFunction(name: string, { parameters, body }: AwkFunction): void {
+    const entry = this.functionEntries.get(name) as AwkFunctionEntry;
+    this.bindLabel(entry);
+    entry.frameSize = parameters.length;
+    this.locals = [...parameters];
+    this.currentFunction = entry;
+
+    this.compileStatement(body);
+    // A function that ends without `return` yields the unset value.
+    this.emit((machine) => {
+      machine.popFrame();
+      machine.push(undefined);
+    });
+
+    this.locals = [];
+    this.currentFunction = undefined;
+  }
+
+  /** Compiles the BEGIN, main or END section. Returns its start address, or undefined if it is empty. */
+  private compileSection<T>(items: readonly T[], compileItem: (item: T) => void): number | undefined {
+    if (items.length === 0) return undefined;
+    const address = this.instructions.length;
+    for (const item of items) compileItem(item);
+    this.emit((machine) => machine.stop());
+    return address;
+  }
+
+  /** Allocates a global variable for internal use. The space in its name prevents clashes with user variables. */
+  private createHiddenGlobal(purpose: string): (machine: AwkMachine) => AwkVariable {
+    return this.resolveVariable(`${purpose} ${this.hiddenVariableCount++}`);
   }
 
   /** Compiles `pattern { … }`, or the range form `from, to { … }`. */
   private compileRule({ patterns: [from, to], body }: AwkRule): void {
-    const inRangeLabel = { at: 0 };
-    const skipLabel = { at: 0 };
-    // A hidden variable records whether the range is active. The space in its name prevents clashes with user
-    // variables.
-    const rangeState = this.resolveVariable(`range ${this.hiddenVariableCount++}`);
+    const inRangeLabel = createLabel();
+    const skipLabel = createLabel();
+    // This variable is 1 while the range is active. During that time, `from` is not tested.
+    const rangeState = this.createHiddenGlobal("range");
     if (to)
       this.emit((machine) => {
         if (rangeState(machine).value) machine.programCounter = inRangeLabel.at;
@@ -100,8 +104,8 @@ export class Compiler extends ExpressionCompiler {
         this.compilePrint(node);
         return;
       case "if": {
-        const elseLabel = { at: 0 };
-        const endLabel = { at: 0 };
+        const elseLabel = createLabel();
+        const endLabel = createLabel();
         this.compileExpression(node.condition);
         this.jumpIf(false, elseLabel);
         this.compileStatement(node.whenTrue);
@@ -117,17 +121,9 @@ export class Compiler extends ExpressionCompiler {
       case "each":
         this.compileForIn(node);
         return;
-      case "delete": {
-        const cell = this.resolveVariable(node.name);
-        const { keys } = node;
-        if (!keys) {
-          this.emit((machine) => requireArray(cell(machine)).clear());
-          return;
-        }
-        this.compileExpressions(keys);
-        this.emit((machine) => void requireArray(cell(machine)).delete(machine.popKey(keys.length)));
+      case "delete":
+        this.compileDelete(node);
         return;
-      }
       case "return":
         if (node.value) this.compileExpression(node.value);
         else this.emit((machine) => machine.push(undefined));
@@ -156,17 +152,29 @@ export class Compiler extends ExpressionCompiler {
     }
   }
 
+  private compileDelete({ name, keys }: Extract<AwkStatement, { kind: "delete" }>): void {
+    const getVariable = this.resolveVariable(name);
+    if (!keys) {
+      this.emit((machine) => requireArray(getVariable(machine)).clear());
+      return;
+    }
+    this.compileExpressions(keys);
+    this.emit((machine) => void requireArray(getVariable(machine)).delete(machine.popKey(keys.length)));
+  }
+
   private compileLoop({ init, condition, step, body, isDoWhile }: Extract<AwkStatement, { kind: "loop" }>): void {
-    const startLabel = { at: 0 };
-    const continueLabel = { at: 0 };
-    const breakLabel = { at: 0 };
+    const startLabel = createLabel();
+    const continueLabel = createLabel();
+    const breakLabel = createLabel();
     if (init) this.compileStatement(init);
+
     this.bindLabel(startLabel);
     if (condition && !isDoWhile) {
       this.compileExpression(condition);
       this.jumpIf(false, breakLabel);
     }
     this.compileLoopBody({ continueLabel, breakLabel }, body);
+
     this.bindLabel(continueLabel);
     if (step) this.compileStatement(step);
     if (condition && isDoWhile) {
@@ -178,30 +186,32 @@ export class Compiler extends ExpressionCompiler {
 
   /** Compiles `for (key in array)`. The keys are copied in reverse when the loop starts, and popped one by one. */
   private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
-    const continueLabel = { at: 0 };
-    const breakLabel = { at: 0 };
-    const cell = this.resolveVariable(name);
-    const source = this.resolveVariable(array);
-    const keys = this.temporaryVariable();
+    const continueLabel = createLabel();
+    const breakLabel = createLabel();
+    const keyVariable = this.resolveVariable(name);
+    const arrayVariable = this.resolveVariable(array);
+    const remainingKeysVariable = this.temporaryVariable();
     this.emit((machine) => {
-      keys(machine).value = [...requireArray(source(machine)).keys()].reverse() as unknown as AwkValue;
+      const keys = [...requireArray(arrayVariable(machine)).keys()];
+      remainingKeysVariable(machine).value = keys.reverse() as unknown as AwkValue;
     });
+
     this.bindLabel(continueLabel);
     this.emit((machine) => {
-      const remainingKeys = keys(machine).value as unknown as string[];
+      const remainingKeys = remainingKeysVariable(machine).value as unknown as string[];
       const key = remainingKeys.pop();
       if (key === undefined) machine.programCounter = breakLabel.at;
-      else cell(machine).value = key;
+      else keyVariable(machine).value = key;
     });
     this.compileLoopBody({ continueLabel, breakLabel }, body);
     this.jump(continueLabel);
     this.bindLabel(breakLabel);
   }
 
-  /** Allocates an anonymous temporary variable. */
+  /** Allocates a temporary variable. Inside a function it is local, so each recursive call has its own. */
   private temporaryVariable(): (machine: AwkMachine) => AwkVariable {
-    if (this.frameSize === undefined) return this.resolveVariable(`keys ${this.hiddenVariableCount++}`);
-    const index = this.frameSize.at++;
+    if (!this.currentFunction) return this.createHiddenGlobal("keys");
+    const index = this.currentFunction.frameSize++;
     return (machine) => machine.locals[index];
   }
 
@@ -220,6 +230,7 @@ export class Compiler extends ExpressionCompiler {
       const values = (count > 0 ? machine.stack.splice(-count) : []) as AwkValue[];
       if (kind === "printf")
         return output.add(formatValues(machine.text(values[0]), values.slice(1), (value) => machine.text(value)));
+
       const [format, fieldSeparator, recordSeparator] = ["OFMT", "OFS", "ORS"].map((name) =>
         machine.text(machine.globalVariable(name).value as AwkValue),
       );

@@ -9,6 +9,7 @@ import { RecordReader } from "./reader.js";
 interface OpenStream<T> {
   /** The reader or writer through which awk uses the stream. */
   readonly handle: T;
+  /** Resolves to the command's exit code, or to 0 for a file. */
   close(): Promise<number>;
 }
 
@@ -22,12 +23,14 @@ export class AwkStreams {
     this.stdout = new BufferedOutput(process.stdout);
   }
 
+  /** Returns the writer for a redirection of `print`, and opens the file or command on first use. */
   output(operator: ">" | ">>" | "|", name: string): BufferedOutput {
     if (operator !== "|" && (name === "/dev/stdout" || name === "-")) return this.stdout;
-    const stream =
-      this.outputs.get(name) ??
-      (operator === "|" ? this.openPipeToCommand(name) : this.openFileForWriting(name, operator === ">>"));
-    this.outputs.set(name, stream);
+    let stream = this.outputs.get(name);
+    if (!stream) {
+      stream = operator === "|" ? this.openPipeToCommand(name) : this.openFileForWriting(name, operator === ">>");
+      this.outputs.set(name, stream);
+    }
     return stream.handle;
   }
 
@@ -67,6 +70,7 @@ export class AwkStreams {
     return this.process.until(this.start(command, {}).exited);
   }
 
+  /** Starts a shell command. It inherits awk's file descriptors, except for those in `replaced`. */
   private start(command: string, replaced: Readonly<Record<number, Descriptor>>): Child {
     const descriptors = new Map(this.process.descriptors);
     for (const [fd, descriptor] of Object.entries(replaced)) descriptors.set(Number(fd), descriptor);

@@ -1,7 +1,7 @@
-/** A fixed-point number, with the value `digits` / 10 ** `scale`. */
 import { CommandError } from "../../options.js";
 import { compareValues } from "../order.js";
 
+/** A fixed-point number, with the value `digits` / 10 ** `scale`. */
 export interface Decimal {
   readonly digits: bigint;
   readonly scale: number;
@@ -31,31 +31,39 @@ export function compare(left: Decimal, right: Decimal): number {
 
 export const toNumber = ({ digits, scale }: Decimal): number => Number(digits / powerOfTen(scale));
 
-/** Applies an arithmetic operator. The result has the number of decimal places that POSIX requires. */
+/**
+ * Applies an arithmetic operator. `scale` is the value of bc's `scale` variable. The result has the number of decimal
+ * places that POSIX requires.
+ */
 export function calculate(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
   const [a, b, commonScale] = alignScales(left, right);
   if (operator === "+") return { digits: a + b, scale: commonScale };
   if (operator === "-") return { digits: a - b, scale: commonScale };
   if (operator === "*") {
     const resultScale = Math.min(left.scale + right.scale, Math.max(scale, left.scale, right.scale));
-    return rescale({ digits: left.digits * right.digits, scale: left.scale + right.scale }, resultScale);
+    return rescale(multiplyExactly(left, right), resultScale);
   }
   if (operator === "^") return power(left, right, scale);
+  return operator === "/" ? divide(left, right, scale) : remainder(left, right, scale);
+}
+
+function multiplyExactly(left: Decimal, right: Decimal): Decimal {
+  return { digits: left.digits * right.digits, scale: left.scale + right.scale };
+}
+
+function divide(left: Decimal, right: Decimal, scale: number): Decimal {
   if (right.digits === 0n) throw new CommandError("divide by zero");
-  const quotient: Decimal = {
-    digits:
-      (rescale(left, left.scale + right.scale + scale).digits * powerOfTen(right.scale)) /
-      right.digits /
-      powerOfTen(left.scale + right.scale),
-    scale,
-  };
-  if (operator === "/") return quotient;
-  // The remaining operator is `%`: left - quotient * right.
-  const resultScale = Math.max(scale + right.scale, left.scale);
-  return rescale(
-    calculate("-", left, { digits: quotient.digits * right.digits, scale: quotient.scale + right.scale }, scale),
-    resultScale,
-  );
+  // Divide with extra decimal places, and then cut them off.
+  const extraPlaces = left.scale + right.scale;
+  const dividend = rescale(left, extraPlaces + scale).digits * powerOfTen(right.scale);
+  return { digits: dividend / right.digits / powerOfTen(extraPlaces), scale };
+}
+
+/** Implements `%`, as left - quotient * right. */
+function remainder(left: Decimal, right: Decimal, scale: number): Decimal {
+  const quotient = divide(left, right, scale);
+  const difference = calculate("-", left, multiplyExactly(quotient, right), scale);
+  return rescale(difference, Math.max(scale + right.scale, left.scale));
 }
 
 function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
@@ -69,9 +77,14 @@ function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
 /** Returns the square root, rounded down, by Newton's method. */
 export function integerRoot(square: bigint): bigint {
   if (square < 2n) return square;
-  let guess = 1n << BigInt(Math.ceil(square.toString(2).length / 2));
-  for (let next = (guess + square / guess) / 2n; next < guess; next = (guess + square / guess) / 2n) guess = next;
-  return guess;
+  // Start with a power of two that is at least the root. The guesses then decrease until they reach the root.
+  const bitLength = square.toString(2).length;
+  let guess = 1n << BigInt(Math.ceil(bitLength / 2));
+  while (true) {
+    const next = (guess + square / guess) / 2n;
+    if (next >= guess) return guess;
+    guess = next;
+  }
 }
 
 export function squareRoot(value: Decimal, scale: number): Decimal {
@@ -80,47 +93,48 @@ export function squareRoot(value: Decimal, scale: number): Decimal {
   return { digits: integerRoot(rescale(value, 2 * resultScale).digits), scale: resultScale };
 }
 
+/** Formats the digits after the point, for the fraction `fractionPart` / 10 ** `scale`. */
+function formatFraction(fractionPart: bigint, scale: number, base: number): string {
+  if (base === 10) return fractionPart.toString().padStart(scale, "0");
+  const denominator = powerOfTen(scale);
+  let text = "";
+  let rest = fractionPart;
+  // Emit digits in the new base until they are at least as precise as the decimal places.
+  for (let precision = 1n; precision < denominator; precision *= BigInt(base)) {
+    rest *= BigInt(base);
+    text += (rest / denominator).toString(base).toUpperCase();
+    rest %= denominator;
+  }
+  return text;
+}
+
 /** Formats a number in a base up to 16. */
 export function formatDecimal(value: Decimal, base: number): string {
   const sign = value.digits < 0n ? "-" : "";
   const digits = value.digits < 0n ? -value.digits : value.digits;
   const integerPart = digits / powerOfTen(value.scale);
   const fractionPart = digits % powerOfTen(value.scale);
-  let fraction = value.scale === 0 ? "" : `.${fractionPart.toString().padStart(value.scale, "0")}`;
-  if (base !== 10 && value.scale > 0) {
-    fraction = ".";
-    let rest = fractionPart;
-    // Emit digits in the new base until they are at least as precise as the decimal places.
-    for (let precision = 1n; precision < powerOfTen(value.scale); precision *= BigInt(base)) {
-      rest *= BigInt(base);
-      fraction += (rest / powerOfTen(value.scale)).toString(base).toUpperCase();
-      rest %= powerOfTen(value.scale);
-    }
-  }
+  const fraction = value.scale === 0 ? "" : `.${formatFraction(fractionPart, value.scale, base)}`;
   if (digits === 0n) return "0";
-  return `${sign}${integerPart === 0n && fraction !== "" ? "" : integerPart.toString(base).toUpperCase()}${fraction}`;
+  // bc prints no zero before the point, as in `.5`.
+  const integer = integerPart === 0n ? "" : integerPart.toString(base).toUpperCase();
+  return `${sign}${integer}${fraction}`;
 }
 
 /** Reads a number such as `1F.8` in base 16. */
 export function parseDecimal(text: string, base: number): Decimal {
   const [integerPart, fractionPart = ""] = text.split(".");
+  const chars = integerPart + fractionPart;
   let digits = 0n;
-  // Clamp a digit that is too large for the base, unless it is the number's only digit.
-  for (const char of integerPart + fractionPart)
-    digits =
-      digits * BigInt(base) +
-      BigInt(
-        integerPart.length + fractionPart.length === 1
-          ? Number.parseInt(char, 16)
-          : Math.min(Number.parseInt(char, 16), base - 1),
-      );
-  if (fractionPart === "") return fromInteger(digits);
-  return base === 10
-    ? { digits, scale: fractionPart.length }
-    : calculate(
-        "/",
-        fromInteger(digits),
-        fromInteger(BigInt(base) ** BigInt(fractionPart.length)),
-        fractionPart.length,
-      );
+  for (const char of chars) {
+    const digit = Number.parseInt(char, 16);
+    // Clamp a digit that is too large for the base, unless it is the number's only digit.
+    const clamped = chars.length === 1 ? digit : Math.min(digit, base - 1);
+    digits = digits * BigInt(base) + BigInt(clamped);
+  }
+
+  const scale = fractionPart.length;
+  if (scale === 0 || base === 10) return { digits, scale };
+  const denominator = BigInt(base) ** BigInt(scale);
+  return calculate("/", fromInteger(digits), fromInteger(denominator), scale);
 }

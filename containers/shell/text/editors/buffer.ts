@@ -48,15 +48,35 @@ function positionAfter(from: TextPosition, text: string): TextPosition {
   return { line, column: text.length - lastNewline - 1 };
 }
 
+/**
+ * Returns where the cursor goes when a change is undone or redone. That is the start of the change, or the next line if
+ * the change starts with a line break after other text.
+ */
+const cursorForChange = ({ from, removed, added }: TextChange): TextPosition =>
+  from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
+const isSamePosition = (a: TextPosition, b: TextPosition): boolean => a.line === b.line && a.column === b.column;
+const sizeOf = ({ changes }: UndoStep): number =>
+  changes.reduce((sum, { removed, added }) => sum + removed.length + added.length, 0);
+
+const isInlineInsertion = ({ removed, added }: TextChange): boolean => removed === "" && !added.includes("\n");
+
+/** Whether `change` types more text directly after the text that `previous` typed. */
+const continuesTyping = (previous: TextChange, change: TextChange): boolean =>
+  isInlineInsertion(previous) &&
+  isInlineInsertion(change) &&
+  isSamePosition(positionAfter(previous.from, previous.added), change.from);
+
 export class EditBuffer {
   /** The lines of text. There is always at least one. */
   lines: string[];
   cursor: TextPosition = { line: 0, column: 0 };
   private readonly undoStack: UndoStep[] = [];
   private redoStack: UndoStep[] = [];
+  /** Whether the next change joins the last undo step, instead of starting a new one. */
   private isStepOpen = false;
   private undoSize = 0;
   private length: number;
+  /** Identifies the current text. Each change gets a new number, and undo and redo restore earlier numbers. */
   private version = 0;
   private latestVersion = 0;
   private savedVersion = 0;
@@ -70,6 +90,7 @@ export class EditBuffer {
     return this.version !== this.savedVersion;
   }
 
+  /** The position at the end of the text. */
   get last(): TextPosition {
     const line = this.lines.length - 1;
     return { line, column: this.lines[line].length };
@@ -100,31 +121,34 @@ export class EditBuffer {
   replace(from: TextPosition, to: TextPosition, added: string): TextPosition {
     const removed = this.text(from, to);
     if (removed === added) return to;
-    if (added.length > removed.length && this.length + added.length - removed.length > MAX_TEXT_LENGTH)
-      throw new TextTooLong();
+    const growth = added.length - removed.length;
+    if (growth > 0 && this.length + growth > MAX_TEXT_LENGTH) throw new TextTooLong();
+    this.recordForUndo({ from, removed, added });
+    return this.applyChange(from, removed, added);
+  }
+
+  private recordForUndo(change: TextChange): void {
     if (!this.isStepOpen) {
       this.undoStack.push({ changes: [], cursor: this.cursor, versionBefore: this.version, versionAfter: 0 });
       this.isStepOpen = true;
     }
     this.redoStack = [];
+
     const step = this.undoStack[this.undoStack.length - 1];
     const lastChange = step.changes.at(-1);
-    // consecutive typed characters merge into one change
-    if (
-      lastChange &&
-      removed === "" &&
-      lastChange.removed === "" &&
-      !added.includes("\n") &&
-      !lastChange.added.includes("\n") &&
-      isSamePosition(positionAfter(lastChange.from, lastChange.added), from)
-    )
-      step.changes[step.changes.length - 1] = { ...lastChange, added: lastChange.added + added };
-    else step.changes.push({ from, removed, added });
-    step.versionAfter = this.version = ++this.latestVersion;
-    this.undoSize += removed.length + added.length;
+    // Consecutive typed characters merge into one change.
+    if (lastChange && continuesTyping(lastChange, change))
+      step.changes[step.changes.length - 1] = { ...lastChange, added: lastChange.added + change.added };
+    else step.changes.push(change);
+
+    this.latestVersion++;
+    this.version = this.latestVersion;
+    step.versionAfter = this.version;
+
+    // Drop the oldest steps if the history has grown too large.
+    this.undoSize += change.removed.length + change.added.length;
     while (this.undoSize > MAX_UNDO_CHARS && this.undoStack.length > 1)
       this.undoSize -= sizeOf(this.undoStack.shift() as UndoStep);
-    return this.applyChange(from, removed, added);
   }
 
   /** Undoes the last step. Returns false if there is nothing to undo. */
@@ -132,12 +156,14 @@ export class EditBuffer {
     const step = this.undoStack.pop();
     if (!step) return false;
     for (const { from, removed, added } of step.changes.toReversed()) this.applyChange(from, added, removed);
+
     const [first] = step.changes;
     // Restore the old cursor only if it was on a line that the step's first change touched.
     const isCursorInChange =
       !isBefore(step.cursor, { ...first.from, column: 0 }) &&
       !isBefore(positionAfter(first.from, first.removed), { ...step.cursor, column: 0 });
     this.cursor = this.clamp(isCursorInChange ? step.cursor : cursorForChange(first));
+
     this.redoStack.push(step);
     this.version = step.versionBefore;
     this.isStepOpen = false;
@@ -165,20 +191,10 @@ export class EditBuffer {
     const text = this.lines[from.line].slice(0, from.column) + added + this.lines[to.line].slice(to.column);
     const newLines = text.split("\n");
     const removedLineCount = to.line - from.line + 1;
-    // spreading a huge array would exceed the limit on arguments
+    // Spreading a huge array into `splice` would exceed the limit on arguments.
     if (newLines.length < 10_000) this.lines.splice(from.line, removedLineCount, ...newLines);
     else
       this.lines = [...this.lines.slice(0, from.line), ...newLines, ...this.lines.slice(from.line + removedLineCount)];
     return positionAfter(from, added);
   }
 }
-
-/**
- * Returns where the cursor goes when a change is undone or redone. That is the start of the change, or the next line if
- * the change starts with a line break after other text.
- */
-const cursorForChange = ({ from, removed, added }: TextChange): TextPosition =>
-  from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
-const isSamePosition = (a: TextPosition, b: TextPosition): boolean => a.line === b.line && a.column === b.column;
-const sizeOf = ({ changes }: UndoStep): number =>
-  changes.reduce((sum, { removed, added }) => sum + removed.length + added.length, 0);

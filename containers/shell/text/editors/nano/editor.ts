@@ -12,24 +12,31 @@ import { replaceFrom } from "./replace.js";
 import { type NanoOptions, NanoText } from "./text.js";
 
 const formatLineCount = (lines: number): string => `${lines} ${lines === 1 ? "line" : "lines"}`;
+/** Returns the message of a SystemError, and rethrows any other error. */
 const errorMessage = (error: unknown): string => {
   if (error instanceof SystemError) return error.message;
   throw error;
 };
 
+/** The rows of the title bar, the status line and the two lines of shortcuts. */
+const RESERVED_ROWS = 4;
+
 export class NanoEditor implements FullScreen {
   /** The exit code, set once the editor has quit. */
   status: number | undefined;
   private readonly clipboard = { text: "" };
+  /** The number of rows that show text. */
   private height = 20;
   private text: NanoText;
   private fileName = "";
   private isDos = false;
   private prompt: ActivePrompt | undefined;
   private searchText = "";
+  /** Whether line numbers are shown. */
   private hasNumbers: boolean;
   /** Set while the help screen is shown. */
   private help: NanoText | undefined;
+  /** The index of the first visible line. */
   private top = 0;
 
   constructor(
@@ -46,11 +53,8 @@ export class NanoEditor implements FullScreen {
       this.fileName = path;
       this.isDos = isDos(text ?? "");
       this.text = this.createText(withoutReturns(text ?? ""));
-      this.setMessage(
-        text === undefined
-          ? "New File"
-          : `Read ${formatLineCount(this.lineCount)}${this.isDos ? " (converted from DOS format)" : ""}`,
-      );
+      const formatNote = this.isDos ? " (converted from DOS format)" : "";
+      this.setMessage(text === undefined ? "New File" : `Read ${formatLineCount(this.lineCount)}${formatNote}`);
       if (!this.files.isWritable(path)) this.setMessage(`File '${path}' is unwritable`);
     } catch (error) {
       this.setMessage(
@@ -74,54 +78,56 @@ export class NanoEditor implements FullScreen {
 
   private handleKey(key: string, pasted: string | undefined): void {
     this.setMessage("");
-    if (this.prompt) this.answer(this.prompt, key, pasted);
+    if (this.prompt) this.handlePromptKey(this.prompt, key, pasted);
     else if (this.help) {
-      if (/^(?:\^[XGC]|q)$/.test(key)) this.help = undefined;
+      const closesHelp = /^(?:\^[XGC]|q)$/.test(key);
+      if (closesHelp) this.help = undefined;
       else this.scrollHelp(this.help, key);
-    } else if (!this.text.press(key, pasted) && Object.hasOwn(KEYS, key)) KEYS[key](this);
+    } else {
+      const isHandled = this.text.press(key, pasted);
+      if (!isHandled && Object.hasOwn(KEYS, key)) KEYS[key](this);
+    }
   }
 
   render(size: WindowSize): ScreenFrame {
-    this.height = Math.max(1, size.rows - 4);
+    this.height = Math.max(1, size.rows - RESERVED_ROWS);
     const { help, prompt, text } = this;
     const { buffer, marked } = help ?? text;
     const { tab } = this.options;
-    const [name, hasNumbers] = help ? ["Help", false] : [this.fileName, this.hasNumbers];
     const view = {
       buffer,
-      name,
+      name: help ? "Help" : this.fileName,
       message: text.message,
       prompt,
       selection: marked,
-      hasNumbers,
+      hasNumbers: !help && this.hasNumbers,
       tab,
       top: help ? buffer.cursor.line : this.top,
     };
+    // Rendering updates `view.top`, to scroll the cursor into view.
     const frame = renderNano(view, size);
     if (!help) this.top = view.top;
     return frame;
   }
 
+  /** Asks for a file name, and saves the text. */
   save(onSaved = (): void => {}): void {
     const answer = (path: string): void => {
-      const write = (): void => this.write(path, onSaved);
       if (path === "") this.setMessage("Cancelled");
-      else if (path === this.fileName || !this.exists(path)) write();
-      else {
-        const onOverwriteAnswer = (key: string): void => {
-          if (key === "Y") write();
-        };
-        this.openPrompt({
-          label: `File "${path}" exists; OVERWRITE? `,
-          keys: { Y: "Yes", N: "No" },
-          answer: onOverwriteAnswer,
-        });
-      }
+      else if (path === this.fileName || !this.exists(path)) this.write(path, onSaved);
+      else this.confirmOverwrite(path, onSaved);
     };
     this.openPrompt({ label: "File Name to Write: ", answer }, this.fileName);
   }
 
-  /** Saves the file under its name. */
+  private confirmOverwrite(path: string, onSaved: () => void): void {
+    const answer = (key: string): void => {
+      if (key === "Y") this.write(path, onSaved);
+    };
+    this.openPrompt({ label: `File "${path}" exists; OVERWRITE? `, keys: { Y: "Yes", N: "No" }, answer });
+  }
+
+  /** Saves the text without a prompt, if it already has a file name. */
   quickSave(): void {
     if (this.fileName === "") this.save();
     else this.write(this.fileName);
@@ -222,8 +228,9 @@ export class NanoEditor implements FullScreen {
     this.prompt = new ActivePrompt(prompt, text);
   }
 
-  private answer(prompt: ActivePrompt, key: string, pasted: string | undefined): void {
-    if (!prompt.press(key, pasted)) return;
+  private handlePromptKey(prompt: ActivePrompt, key: string, pasted: string | undefined): void {
+    const isFinished = prompt.press(key, pasted);
+    if (!isFinished) return;
     // Close the prompt, unless its handler has opened a new one.
     if (this.prompt === prompt) this.prompt = undefined;
     if (key === "^C") this.setMessage("Cancelled");
@@ -251,7 +258,8 @@ export class NanoEditor implements FullScreen {
     try {
       return this.files.read(path) !== undefined;
     } catch (error) {
-      return errorMessage(error) !== "";
+      if (error instanceof SystemError) return true;
+      throw error;
     }
   }
 
