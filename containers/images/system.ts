@@ -33,14 +33,14 @@ interface SystemOptions extends Accounts {
 
 /** The candidates for `sh`, in order of preference. */
 const SHELLS = ["dash", "ash", "bash"];
-const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
+const joinLines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
 const emptyFolders = (...names: readonly string[]): Record<string, LayerEntry> =>
   Object.fromEntries(names.map((name) => [name, folder({})]));
 
 /** The text of `/etc/os-release`, with quotes where they are needed. */
 export function osReleaseFile(values: Readonly<Record<string, string>>): LayerEntry {
   const quoteIfNeeded = (value: string): string => (/^[\w.]+$/.test(value) ? value : JSON.stringify(value));
-  return file(lines(Object.entries(values).map(([name, value]) => `${name}=${quoteIfNeeded(value)}`)));
+  return file(joinLines(Object.entries(values).map(([name, value]) => `${name}=${quoteIfNeeded(value)}`)));
 }
 
 /** Merges layers, the lowest first. */
@@ -66,11 +66,11 @@ export const createEntrypoint =
   (
     server: string,
     prepareServer?: (process: Process) => void,
-    isArgument = (word: string): boolean => word.startsWith("-"),
+    isServerArgument = (word: string): boolean => word.startsWith("-"),
   ): Program =>
   (process) => {
     const [, ...words] = process.args;
-    const command = isArgument(words[0] ?? "") ? [server, ...words] : words;
+    const command = isServerArgument(words[0] ?? "") ? [server, ...words] : words;
     if (command[0] === server) prepareServer?.(process);
     return process.become(command);
   };
@@ -102,8 +102,8 @@ export function system({
     ...top,
     ...emptyFolders("home", ...folders),
     etc: folder({
-      group: file(lines(groups)),
-      passwd: file(lines([`root:x:0:0:root:/root:/bin/${shells[0]}`, ...users])),
+      group: file(joinLines(groups)),
+      passwd: file(joinLines([`root:x:0:0:root:/root:/bin/${shells[0]}`, ...users])),
       ...etc,
     }),
     root: folder({}, { mode: 0o700 }),

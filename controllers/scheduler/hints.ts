@@ -78,7 +78,7 @@ function wasAddedOrChanged<T>({ now, old }: HintChange<T>, select: (object: T) =
   return !old || !isEqual(select(now), select(old));
 }
 
-const relabelled = ({ now, old }: HintChange<Node>): boolean =>
+const labelsChanged = ({ now, old }: HintChange<Node>): boolean =>
   !!now && !isEqual(now.metadata.labels, old?.metadata.labels);
 const tolerationsChanged = ({ now, old }: HintChange<Pod>): boolean =>
   !!now && !isEqual(now.spec.tolerations, old?.spec.tolerations);
@@ -260,7 +260,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Attachment: wasDeleted,
   },
   VolumeBinding: {
-    Node: relabelled,
+    Node: labelsChanged,
     Claim: ownClaimChanged,
     Volume: wasAddedOrUpdated,
     Class: classTopologiesChanged,
@@ -271,7 +271,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   // updates the node count in its scheduling message.
   Claims: { Node: wasAdded, Claim: ownClaimChanged, Class: classTopologiesChanged },
   VolumeZone: {
-    Node: relabelled,
+    Node: labelsChanged,
     Claim: ownClaimChanged,
     Volume: (change) => wasAddedOrChanged(change, zonesOf),
     Class: (change) => wasAdded(change) && change.now?.volumeBindingMode === "WaitForFirstConsumer",
@@ -287,7 +287,8 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Self: ({ now, old }) => !isEqual(now?.metadata.labels, old?.metadata.labels),
   },
   DynamicResources: {
-    Node: (change) => relabelled(change) || !isEqual(change.now?.status?.allocatable, change.old?.status?.allocatable),
+    Node: (change) =>
+      labelsChanged(change) || !isEqual(change.now?.status?.allocatable, change.old?.status?.allocatable),
     DeviceClass: wasAddedOrUpdated,
     // Requeue when a claim frees its devices. Pods that use the changed claim are retried regardless of this hint.
     ResourceClaim: ({ now, old, waiting }) => {

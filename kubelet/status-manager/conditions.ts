@@ -49,7 +49,7 @@ function initializedCondition(runtime: PodRuntime, phase: string): ConditionStat
 }
 
 /** Computes the ContainersReady condition. Source: GenerateContainersReadyCondition. */
-function containersReady(runtime: PodRuntime, phase: string): ConditionState {
+function containersReadyCondition(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return falseBecause("PodCompleted");
   if (phase === "Failed") return falseBecause("PodFailed");
   const unready = runtime.containers
@@ -70,7 +70,7 @@ function readyConditionState(
   phase: string,
   otherConditions: readonly PodCondition[],
 ): ConditionState {
-  const containers = containersReady(runtime, phase);
+  const containers = containersReadyCondition(runtime, phase);
   if (containers.status !== "True") return containers;
   const gateProblems: string[] = [];
   for (const gate of pod.spec.readinessGates ?? []) {
@@ -86,7 +86,7 @@ function readyConditionState(
 }
 
 /** Computes the AllContainersRestarting condition. Source: GenerateAllContainersRestartingCondition. */
-function allRestarting(runtime: PodRuntime, phase: string): ConditionState {
+function allRestartingCondition(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return falseBecause("PodCompleted");
   if (phase === "Failed") return falseBecause("PodFailed");
   if (!needsPodRestart(runtime)) return { status: "False" };
@@ -134,8 +134,8 @@ export function podConditions(pod: Pod, runtime: PodRuntime, phase: string, now:
   add("PodReadyToStartContainers", { status: runtime.sandbox?.running ? "True" : "False" });
   add("Initialized", initializedCondition(runtime, phase));
   add("Ready", readyConditionState(pod, runtime, phase, otherConditions));
-  add("ContainersReady", containersReady(runtime, phase));
+  add("ContainersReady", containersReadyCondition(runtime, phase));
   add("PodScheduled", TRUE);
-  if (couldRestartAll(pod.spec)) add("AllContainersRestarting", allRestarting(runtime, phase));
+  if (couldRestartAll(pod.spec)) add("AllContainersRestarting", allRestartingCondition(runtime, phase));
   return conditions;
 }

@@ -41,7 +41,9 @@ export function verifyChain({
   const chains = authorities.some(isLeaf) ? [[certificate]] : search.buildChains([certificate]);
   if (chains.length === 0)
     return {
-      fault: search.exhausted ? SIGNATURE_LIMIT_MESSAGE : `x509: certificate signed by unknown authority${search.hint}`,
+      fault: search.isOverSignatureLimit
+        ? SIGNATURE_LIMIT_MESSAGE
+        : `x509: certificate signed by unknown authority${search.hint}`,
     };
 
   const allowsPurpose = ({ purposes }: Certificate): boolean =>
@@ -77,7 +79,7 @@ class ChainSearch {
     private readonly now: number,
   ) {}
 
-  get exhausted(): boolean {
+  get isOverSignatureLimit(): boolean {
     return this.#signatures > MAX_SIGNATURES;
   }
 
@@ -102,7 +104,8 @@ class ChainSearch {
     const child = chain.at(-1) as Certificate;
     if (!candidate.subject.equals(child.issuer)) return false;
     this.#signatures++;
-    if (this.exhausted || !candidate.key || chain.some((link) => hasSameSubjectAndKey(link, candidate))) return false;
+    if (this.isOverSignatureLimit || !candidate.key || chain.some((link) => hasSameSubjectAndKey(link, candidate)))
+      return false;
     const error = checkSignatureFrom(child, candidate) ?? validateChainCertificate(candidate, chain, this.now);
     this.#firstError ??= error;
     return error === undefined;

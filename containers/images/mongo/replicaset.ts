@@ -138,13 +138,13 @@ export class ReplicaSetView {
       ({ votes, host }) => votes > 0 && (host === me.host || this.connected.has(host)),
     ).length;
     const hasMajority = reachableVoters >= this.majority;
-    if (this.role === "PRIMARY") this.checkMajority(now, hasMajority);
+    if (this.role === "PRIMARY") this.stepDownIfIsolated(now, hasMajority);
     this.castVote(me, position);
     if (this.role === "SECONDARY") this.runForElection(me, now, hasMajority);
   }
 
   /** Steps down once this primary has been without a majority for the election timeout. */
-  private checkMajority(now: number, hasMajority: boolean): void {
+  private stepDownIfIsolated(now: number, hasMajority: boolean): void {
     this.isolatedSince = hasMajority ? undefined : (this.isolatedSince ?? now);
     if (this.isolatedSince === undefined || now < this.isolatedSince + this.electionTimeoutMs) return;
     this.setRole("SECONDARY");

@@ -52,7 +52,7 @@ function parseLength(text: string, max: number, what: string): number {
 const ESCAPED: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", a: "\x07" };
 
 /** Decodes backslash escapes, such as `\n` and `\x41`. */
-const unescaped = (text: string): string =>
+const decodeEscapes = (text: string): string =>
   text.replace(/\\(?:x([\da-f]{2})|(.))/gis, (_, hex: string | undefined, letter: string) =>
     hex ? String.fromCharCode(Number.parseInt(hex, 16)) : (ESCAPED[letter] ?? letter),
   );
@@ -67,7 +67,7 @@ export function splitCommandLine(line: string): string[] | undefined {
     const match = wordPattern.exec(text);
     if (!match) return undefined;
     const [, doubleQuoted, singleQuoted, plain = ""] = match;
-    if (doubleQuoted !== undefined) words.push(unescaped(doubleQuoted));
+    if (doubleQuoted !== undefined) words.push(decodeEscapes(doubleQuoted));
     else if (singleQuoted !== undefined) words.push(singleQuoted.replaceAll("\\'", "'"));
     else words.push(plain);
   }

@@ -36,15 +36,15 @@ export async function* lineBatches(process: Process, input: ProgramInput, termin
   try {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
       const text = fromBytes(bytes);
-      const last = text.lastIndexOf(terminator);
-      if (last >= 0) {
-        const lines = (partialLine.join("") + text.slice(0, last)).split(terminator);
+      const lastTerminator = text.lastIndexOf(terminator);
+      if (lastTerminator >= 0) {
+        const lines = (partialLine.join("") + text.slice(0, lastTerminator)).split(terminator);
         partialLine = [];
         memory.free();
         yield { lines, endsWithNewline: true };
       }
 
-      const rest = text.slice(last + 1);
+      const rest = text.slice(lastTerminator + 1);
       if (rest === "") continue;
       partialLine.push(rest);
       memory.grow(rest.length);
@@ -93,10 +93,10 @@ export async function readLines(
 ): Promise<Lines & { lines: string[] }> {
   const lines: string[] = [];
   let endsWithNewline = true;
-  for await (const group of lineBatches(process, input, terminator)) {
-    memory.grow(group.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
-    for (const line of group.lines) lines.push(line);
-    endsWithNewline = group.endsWithNewline;
+  for await (const batch of lineBatches(process, input, terminator)) {
+    memory.grow(batch.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
+    for (const line of batch.lines) lines.push(line);
+    endsWithNewline = batch.endsWithNewline;
   }
   return { lines, endsWithNewline };
 }

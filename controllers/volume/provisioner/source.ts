@@ -62,7 +62,7 @@ interface CloneSource {
   readonly volume: PersistentVolume | undefined;
 }
 
-const bytesOf = (claim: PersistentVolumeClaim): number => Math.ceil(amount(requestedStorage(claim)));
+const requestedBytesOf = (claim: PersistentVolumeClaim): number => Math.ceil(amount(requestedStorage(claim)));
 const modeOf = (spec: { volumeMode?: string }): string => spec.volumeMode ?? "Filesystem";
 
 /**
@@ -81,13 +81,13 @@ export function requireCloneSource(
       `error getting PVC ${name} (namespace "${claim.metadata.namespace}") from api server: persistentvolumeclaim "${name}" not found`,
     );
   if (sourceClaim.status?.phase !== "Bound")
-    throw new Error(`the PVC DataSource ${name} must have a status of Bound.  Got ${goStatus(sourceClaim)}`);
+    throw new Error(`the PVC DataSource ${name} must have a status of Bound.  Got ${formatGoStatus(sourceClaim)}`);
   if (sourceClaim.metadata.deletionTimestamp) throw new Error(`the PVC DataSource ${name} is currently being deleted`);
   if (sourceClaim.spec.storageClassName === undefined)
     throw new Error(`the source PVC (${name}) storageclass cannot be empty`);
 
-  const requestedBytes = bytesOf(claim);
-  const sourceBytes = bytesOf(sourceClaim);
+  const requestedBytes = requestedBytesOf(claim);
+  const sourceBytes = requestedBytesOf(sourceClaim);
   if (requestedBytes < sourceBytes)
     throw new Error(
       `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${requestedBytes} but source is ${sourceBytes}`,
@@ -106,7 +106,7 @@ export function requireCloneSource(
 }
 
 /** Formats the status of an unbound claim as Go prints the struct. */
-const goStatus = ({ status }: PersistentVolumeClaim): string =>
+const formatGoStatus = ({ status }: PersistentVolumeClaim): string =>
   `{${status?.phase ?? ""} [] map[] [] map[] map[] <nil> <nil>}`;
 
 /**
@@ -135,7 +135,7 @@ export function requireSnapshotSource(
   const handle = content.status?.snapshotHandle;
   if (handle === undefined) throw new Error(`snapshot handle ${name} is not available`);
 
-  const requestedBytes = bytesOf(claim);
+  const requestedBytes = requestedBytesOf(claim);
   const sourceBytes = Math.ceil(amount(snapshot.status.restoreSize));
   if (requestedBytes < sourceBytes)
     throw new Error(

@@ -20,7 +20,7 @@ const immutableString = (name: string, description: string): JsonSchema =>
   stringSchema(description, rule(`${name} is immutable`, "self == oldSelf"));
 const requiredOnceSet = (name: string): object =>
   rule(`${name} is required once set`, `!has(oldSelf.${name}) || has(self.${name})`);
-const oneOf = (a: string, b: string): object =>
+const exactlyOneOf = (a: string, b: string): object =>
   rule(
     `exactly one of ${a} and ${b} must be set`,
     `(has(self.${a}) && !has(self.${b})) || (!has(self.${a}) && has(self.${b}))`,
@@ -48,10 +48,10 @@ const POLICY = {
 const READY = { type: "boolean", description: "Whether a volume can be restored from the snapshot." };
 const DRIVER = stringSchema("The CSI driver that takes and deletes the snapshots.");
 /** Matches a quantity: a signed decimal number with an optional binary suffix, decimal suffix or exponent. */
-const QUANTITY =
+const QUANTITY_PATTERN =
   "^(\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\\+|-)?(([0-9]+(\\.[0-9]*)?)|(\\.[0-9]+))))?$";
 
-const SNAPSHOT = {
+const SNAPSHOT_PROPERTIES = {
   spec: objectSchema(
     "What the user asks for.",
     {
@@ -71,7 +71,7 @@ const SNAPSHOT = {
           "x-kubernetes-validations": [
             requiredOnceSet("persistentVolumeClaimName"),
             requiredOnceSet("volumeSnapshotContentName"),
-            oneOf("volumeSnapshotContentName", "persistentVolumeClaimName"),
+            exactlyOneOf("volumeSnapshotContentName", "persistentVolumeClaimName"),
           ],
         },
       ),
@@ -89,7 +89,7 @@ const SNAPSHOT = {
     readyToUse: READY,
     restoreSize: {
       type: "string",
-      pattern: QUANTITY,
+      pattern: QUANTITY_PATTERN,
       "x-kubernetes-int-or-string": true,
       description: "The smallest volume that can be restored from it.",
     },
@@ -97,7 +97,7 @@ const SNAPSHOT = {
   }),
 };
 
-const CONTENT = {
+const CONTENT_PROPERTIES = {
   spec: objectSchema(
     "The snapshot on the storage system.",
     {
@@ -113,7 +113,7 @@ const CONTENT = {
           "x-kubernetes-validations": [
             requiredOnceSet("volumeHandle"),
             requiredOnceSet("snapshotHandle"),
-            oneOf("volumeHandle", "snapshotHandle"),
+            exactlyOneOf("volumeHandle", "snapshotHandle"),
           ],
         },
       ),
@@ -160,7 +160,7 @@ const CONTENT = {
   }),
 };
 
-const CLASS = {
+const CLASS_PROPERTIES = {
   deletionPolicy: POLICY,
   driver: DRIVER,
   parameters: {
@@ -189,7 +189,7 @@ const KINDS: readonly SnapshotKind[] = [
     description: "How a driver takes snapshots.",
     shortNames: ["vsclass", "vsclasses"],
     scope: "Cluster",
-    properties: CLASS,
+    properties: CLASS_PROPERTIES,
     required: ["deletionPolicy", "driver"],
     columns: [
       ["Driver", "string", ".driver"],
@@ -202,7 +202,7 @@ const KINDS: readonly SnapshotKind[] = [
     description: "A snapshot on the storage system.",
     shortNames: ["vsc", "vscs"],
     scope: "Cluster",
-    properties: CONTENT,
+    properties: CONTENT_PROPERTIES,
     required: ["spec"],
     columns: [
       ["ReadyToUse", "boolean", ".status.readyToUse"],
@@ -220,7 +220,7 @@ const KINDS: readonly SnapshotKind[] = [
     description: "The files of a volume at one moment.",
     shortNames: ["vs"],
     scope: "Namespaced",
-    properties: SNAPSHOT,
+    properties: SNAPSHOT_PROPERTIES,
     required: ["spec"],
     columns: [
       ["ReadyToUse", "boolean", ".status.readyToUse"],

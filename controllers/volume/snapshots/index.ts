@@ -44,7 +44,7 @@ export function runSnapshotsWhileServed(
     }
     // The class CRD is only needed to start. If it is removed later, the controllers keep running, so that snapshots
     // can still be deleted.
-    if (isServed(SNAPSHOT_CLASSES)) running ??= start(ctx, options, notes);
+    if (isServed(SNAPSHOT_CLASSES)) running ??= startSnapshotControllers(ctx, options, notes);
   };
   const unsubscribe = served.onChange?.(startOrStop);
   startOrStop();
@@ -54,9 +54,9 @@ export function runSnapshotsWhileServed(
   );
 }
 
-function start(
+function startSnapshotControllers(
   ctx: ControllerContext,
-  { claims, volumes, drivers, provision }: SnapshotOptions,
+  { claims, volumes, drivers, provision: enqueueForProvisioning }: SnapshotOptions,
   notes: DecisionNotes,
 ): RunningController {
   const informers: SnapshotInformers = {
@@ -96,7 +96,7 @@ function start(
     const becameReady = snapshot.status?.readyToUse && !old?.status?.readyToUse;
     if (!becameReady) return;
     for (const claim of claims.byIndex(CLAIMS_BY_SOURCE, sourceKey("VolumeSnapshot", keyOf(snapshot))))
-      provision(keyOf(claim));
+      enqueueForProvisioning(keyOf(claim));
   };
   /**
    * Queues the snapshots that may be waiting for this claim to be bound or deleted: those taken of it, and the one that

@@ -7,7 +7,7 @@ import type { Deployment, Pod, StatefulSet } from "../../../client/api.js";
 export type CheckedWorkload = Deployment | StatefulSet;
 
 const isAlive = ({ metadata }: Pod): boolean => !metadata.deletionTimestamp;
-const controllerOf = ({ metadata }: Pod | ApiObject): string | undefined =>
+const controllerUidOf = ({ metadata }: Pod | ApiObject): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
 
 /**
@@ -30,9 +30,9 @@ export function controlledPods(
 ): Pod[] {
   const owners = new Set([
     uid,
-    ...replicaSets.filter((set) => controllerOf(set) === uid).map(({ metadata }) => metadata.uid),
+    ...replicaSets.filter((set) => controllerUidOf(set) === uid).map(({ metadata }) => metadata.uid),
   ]);
-  return pods.filter((pod) => isAlive(pod) && owners.has(controllerOf(pod)));
+  return pods.filter((pod) => isAlive(pod) && owners.has(controllerUidOf(pod)));
 }
 
 function isSelected({ spec }: Service, labels: Readonly<Record<string, string>> = {}): boolean {

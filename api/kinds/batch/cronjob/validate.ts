@@ -25,7 +25,7 @@ const ZONE_PART = /^[A-Za-z.\-_0-9+]{1,14}$/;
 const isValidZonePart = (part: string): boolean =>
   part !== "." && part !== ".." && !part.startsWith("-") && ZONE_PART.test(part);
 
-function validateSchedule(schedule: string, zoneAllowed: boolean, timeZone: string | undefined): FieldError[] {
+function validateSchedule(schedule: string, allowsZoneInSchedule: boolean, timeZone: string | undefined): FieldError[] {
   const path = "spec.schedule";
   if (schedule === "") return [required(path)];
   const errors: FieldError[] = [];
@@ -37,7 +37,7 @@ function validateSchedule(schedule: string, zoneAllowed: boolean, timeZone: stri
   }
 
   if (!schedule.includes("TZ")) return errors;
-  if (!zoneAllowed)
+  if (!allowsZoneInSchedule)
     errors.push(invalid(path, schedule, "cannot use TZ or CRON_TZ in schedule, use timeZone field instead"));
   else if (timeZone !== undefined)
     errors.push(invalid(path, schedule, "cannot use both timeZone field and TZ or CRON_TZ in schedule"));

@@ -74,7 +74,7 @@ function validateUpdate(object: PriorityClass, old: PriorityClass): FieldError[]
   return errors;
 }
 
-const TEXTS = {
+const COLUMN_DESCRIPTIONS = {
   value:
     "value represents the integer value of this priority class. This is the actual priority that pods receive when they have the name of this class in their pod spec.",
   globalDefault:
@@ -98,10 +98,10 @@ export const priorityClass: Kind<PriorityClass> = {
   validateUpdate,
   printer: objectPrinter(
     [
-      column("Value", "integer", TEXTS.value),
-      column("Global-Default", "boolean", TEXTS.globalDefault),
+      column("Value", "integer", COLUMN_DESCRIPTIONS.value),
+      column("Global-Default", "boolean", COLUMN_DESCRIPTIONS.globalDefault),
       AGE_COLUMN,
-      column("PreemptionPolicy", "string", TEXTS.policy),
+      column("PreemptionPolicy", "string", COLUMN_DESCRIPTIONS.policy),
     ],
     (priorityClass) => [
       priorityClass.value ?? 0,

@@ -102,36 +102,36 @@ export class AwkStreams {
   }
 
   private openPipeToCommand(command: string): OpenStream<BufferedOutput> {
-    const { reader, writer: end } = pipe();
-    end.retain();
+    const { reader, writer: pipeEnd } = pipe();
+    pipeEnd.retain();
     const child = this.start(command, { 0: reader });
-    const writer = new BufferedOutput({ write: (data) => this.writeToPipe(end, data) });
+    const writer = new BufferedOutput({ write: (data) => this.writeToPipe(pipeEnd, data) });
     return {
       handle: writer,
       close: async () => {
         await writer.flush();
-        end.release();
+        pipeEnd.release();
         return this.process.until(child.exited);
       },
     };
   }
 
   private openPipeFromCommand(command: string): OpenStream<RecordReader> {
-    const { reader: end, writer } = pipe();
-    end.retain();
+    const { reader: pipeEnd, writer } = pipe();
+    pipeEnd.retain();
     const child = this.start(command, { 1: writer });
     return {
-      handle: new RecordReader(this.process, toProgramInput(this.process, end.source as ByteSource)),
+      handle: new RecordReader(this.process, toProgramInput(this.process, pipeEnd.source as ByteSource)),
       close: async () => {
-        end.release();
+        pipeEnd.release();
         return this.process.until(child.exited);
       },
     };
   }
 
-  private async writeToPipe(end: Descriptor, data: string | Uint8Array): Promise<void> {
+  private async writeToPipe(pipeEnd: Descriptor, data: string | Uint8Array): Promise<void> {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     // Ignore a failed write: output to a command that has exited is discarded.
-    await this.process.until(new Promise<boolean>((resolve) => end.sink?.write(bytes, resolve)));
+    await this.process.until(new Promise<boolean>((resolve) => pipeEnd.sink?.write(bytes, resolve)));
   }
 }
