@@ -91,7 +91,8 @@ function refuseEmptyArguments(_parent: Command, command: Command): void {
     // Skip optional arguments. Also skip `<command>`, the program that the user wants to run, whose arguments may be
     // empty.
     if (!argument.required || argument.name() === "command") continue;
-    if ([command.processedArgs[i]].flat().includes("")) throw new UserError(`<${argument.name()}> may not be empty`);
+    const values = [command.processedArgs[i]].flat();
+    if (values.includes("")) throw new UserError(`<${argument.name()}> may not be empty`);
   }
 }
 
@@ -99,9 +100,10 @@ function refuseEmptyArguments(_parent: Command, command: Command): void {
  * Warns when a single-path option is repeated. Only the last value is used, unlike in `kubectl apply -f a -f b`.
  * Options with a custom parser may be repeatable, so they are skipped.
  */
-function warnOfIgnoredFiles(command: Command): Command {
+function warnOfIgnoredFiles(command: Command): void {
   for (const option of command.options) {
-    if (option.parseArg || !(option.flags.endsWith("<file>") || option.flags === "--from <dir>")) continue;
+    const takesPath = option.flags.endsWith("<file>") || option.flags === "--from <dir>";
+    if (!takesPath || option.parseArg) continue;
     let previousPath: string | undefined;
     command.on(`option:${option.name()}`, (value: string) => {
       if (previousPath !== undefined && previousPath !== value)
@@ -110,18 +112,18 @@ function warnOfIgnoredFiles(command: Command): Command {
     });
   }
   for (const subcommand of command.commands) warnOfIgnoredFiles(subcommand);
-  return command;
 }
 
 /** Loads the named command. For an unknown name, loads all commands, so that help and suggestions can list them. */
 export async function commandsFor(commandName = ""): Promise<readonly Command[]> {
   const matching = COMMANDS.filter(({ name }) => name === commandName);
+  const selected = matching.length > 0 ? matching : COMMANDS;
   return Promise.all(
-    (matching.length > 0 ? matching : COMMANDS).map(async ({ group, load }) =>
-      warnOfIgnoredFiles(await load())
-        .helpGroup(group)
-        .hook("preAction", refuseEmptyArguments),
-    ),
+    selected.map(async ({ group, load }) => {
+      const command = await load();
+      warnOfIgnoredFiles(command);
+      return command.helpGroup(group).hook("preAction", refuseEmptyArguments);
+    }),
   );
 }
 

@@ -8,6 +8,7 @@ import { environmentFor } from "../cluster/identity/environment.js";
 import { createControllerFilter } from "../cluster/options/controller-names.js";
 import { toClusterOptions } from "../cluster/options/flags/cluster-options.js";
 import { type DefaultedFlags, FLAG_DEFAULTS } from "../cluster/options/flags/definitions.js";
+import type { FlagValues } from "../cluster/options/flags/types.js";
 import { overrideFlags } from "../cluster/options/flags/values.js";
 import { SHORTEST_STOP_MS } from "../cluster/options/index.js";
 import { makeFolder } from "../cluster/state/make-folder.js";
@@ -21,23 +22,22 @@ import { warn } from "./print.js";
 
 const EXEC_DEFAULTS: DefaultedFlags = { ...FLAG_DEFAULTS, pace: "instant", port: 0, dnsPort: 0 };
 
+/**
+ * Rewrites the error for an unknown option if `--` is missing. The option was then probably meant for the user's
+ * command.
+ */
+function withSeparatorHint(errorText: string): string {
+  const unknownOptionMatch = /unknown option '.*'/.exec(errorText);
+  if (!unknownOptionMatch || process.argv.includes("--")) return errorText;
+  return `error: ${unknownOptionMatch[0]}. Put the command and its options after --: mockube exec -- kubectl get pods -o wide\n`;
+}
+
 export function execCommand(): Command {
   const command = new Command("exec")
     .description("run one command against a temporary in-memory cluster")
     .argument("<command...>", "command to run; put it after --")
     .option("--keep-on-failure", "if the command fails, keep the cluster and print where it is")
-    .configureOutput({
-      outputError(text, write) {
-        const unknownOptionMatch = /unknown option '.*'/.exec(text);
-        // Without `--`, an unknown option was probably meant for the user's command.
-        const keepsDefaultMessage = !unknownOptionMatch || process.argv.includes("--");
-        write(
-          keepsDefaultMessage
-            ? text
-            : `error: ${unknownOptionMatch[0]}. Put the command and its options after --: mockube exec -- kubectl get pods -o wide\n`,
-        );
-      },
-    });
+    .configureOutput({ outputError: (text, write) => write(withSeparatorHint(text)) });
   return addClusterFlags(command, EXEC_DEFAULTS)
     .addHelpText(
       "after",
@@ -53,20 +53,23 @@ Examples:
     .action(exec);
 }
 
+async function readExecConfig(file: string): Promise<FlagValues> {
+  const { readConfigFileFor } = await import("../cluster/options/config-file/read.js");
+  return readConfigFileFor("exec", file, warn);
+}
+
 async function exec(
   argv: string[],
   { keepOnFailure, config }: { readonly keepOnFailure?: boolean; readonly config?: string },
   command: Command,
 ): Promise<void> {
-  const fromFile =
-    config === undefined
-      ? {}
-      : await (await import("../cluster/options/config-file/read.js")).readConfigFileFor("exec", config, warn);
+  const fromFile = config === undefined ? {} : await readExecConfig(config);
   const flags = { ...EXEC_DEFAULTS, ...overrideFlags(fromFile, commandLineFlags(command)) };
   const options = await toClusterOptions(flags, warn);
   warn(...anonymousAccessWarning(flags));
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
   const audit = await openAuditLog(flags, warn);
+
   const { startCluster } = await import("../cluster/index.js");
   const folder = temporaryFolder(keepOnFailure ? "mockube-kept-" : undefined);
   const kubeconfig = path.join(folder, "kubeconfig");
@@ -83,7 +86,8 @@ async function exec(
       shortestStopMs: SHORTEST_STOP_MS,
     });
     try {
-      const bindsClaims = createControllerFilter(options.controllers ?? true)("persistentvolume");
+      const runsComponent = createControllerFilter(options.controllers ?? true);
+      const bindsClaims = runsComponent("persistentvolume");
       const stopWatching = bindsClaims ? watchForMissingDefaultClass(cluster.informers, "exec", warn) : undefined;
       process.exitCode = await runInTerminal(argv, environmentFor(cluster, kubeconfig)).finally(stopWatching);
       isKept = keepOnFailure === true && process.exitCode !== 0;
@@ -96,6 +100,7 @@ async function exec(
     if (isKept) keepFolder(folder);
     else await removeFolder(folder);
   }
+
   if (!isKept) return;
   const openCommand = `mockube up --state ${quote(folder)}${flags.clock === "real" ? "" : ` --clock ${flags.clock}`}`;
   warn(`the command failed. Its cluster is in ${folder}; to open it: ${openCommand}`);
@@ -117,13 +122,9 @@ export function runInTerminal(
     const stopForwarding = (): void => void process.off("SIGINT", forward).off("SIGTERM", forward);
     child.on("error", (error: NodeJS.ErrnoException) => {
       stopForwarding();
-      reject(
-        new UserError(
-          error.code === "ENOENT" ? `${command}: command not found` : `${command}: ${error.message}`,
-          // The shell's exit codes for "not found" and "cannot execute".
-          error.code === "ENOENT" ? 127 : 126,
-        ),
-      );
+      // The exit codes are the shell's for "not found" and "cannot execute".
+      if (error.code === "ENOENT") reject(new UserError(`${command}: command not found`, 127));
+      else reject(new UserError(`${command}: ${error.message}`, 126));
     });
     child.on("exit", (code, signal) => {
       stopForwarding();

@@ -70,6 +70,12 @@ async function renderInternal(state: string): Promise<string> {
 const isStateKubeconfig = (file: string): boolean =>
   path.basename(file) === "kubeconfig" && existsSync(path.join(path.dirname(file), "store.db"));
 
+/** Returns the files in $KUBECONFIG, except those of state folders. If none is left, returns ~/.kube/config. */
+function userKubeconfigFiles(): string[] {
+  const files = kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isStateKubeconfig(file));
+  return files.length > 0 ? files : [path.join(os.homedir(), ".kube/config")];
+}
+
 async function remove({ state, path: pathOnly, kubeconfig }: KubeconfigFlags, command: Command): Promise<void> {
   if (pathOnly) throw new UserError("--path and --remove cannot be used together");
   const onlyState = command.getOptionValueSource("state") === "cli" ? path.resolve(state) : undefined;
@@ -78,11 +84,9 @@ async function remove({ state, path: pathOnly, kubeconfig }: KubeconfigFlags, co
     throw new UserError(
       `${kubeconfig} belongs to the cluster itself; to remove both, run \`mockube down --delete ${formatStateFlag(path.dirname(kubeconfig))}\``,
     );
-  const files =
-    kubeconfig === undefined
-      ? kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isStateKubeconfig(file))
-      : [kubeconfig];
-  for (const file of files.length > 0 ? files : [path.join(os.homedir(), ".kube/config")]) {
+
+  const files = kubeconfig === undefined ? userKubeconfigFiles() : [kubeconfig];
+  for (const file of files) {
     const { contexts, current } = await cleanKubeconfig(file, onlyState);
     const currentContext = current ? `the current context is ${current}` : "there is no current context";
     print(

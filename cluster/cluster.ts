@@ -251,6 +251,31 @@ function addNodeFault(plane: ControlPlane, options: NodeFault): Promise<Fault> {
   });
 }
 
+/** Wraps a synchronous method so that it throws once the cluster has stopped. */
+function guardSync<Args extends unknown[], Result>(
+  plane: ControlPlane,
+  method: (...args: Args) => Result,
+): (...args: Args) => Result {
+  return (...args) => {
+    assertRunning(plane);
+    return method(...args);
+  };
+}
+
+/** Returns undefined if the cluster's clock cannot be advanced. */
+function createTimeHandle(plane: ControlPlane): ManualTime | undefined {
+  const { time } = plane;
+  if (!time) return undefined;
+  return { now: guardSync(plane, time.now), ...abortedByStop(plane, { advance: time.advance, settle: time.settle }) };
+}
+
+/** Creates `cluster.requests`, which is a function with properties. */
+const createRequestsHandle = (plane: ControlPlane): RecordedRequests =>
+  Object.defineProperties(guardSync(plane, plane.requests) as RecordedRequests, {
+    clear: { value: guardSync(plane, plane.requests.clear) },
+    dropped: { get: () => plane.requests.dropped },
+  });
+
 /**
  * The function that opens connections into each cluster. Clusters in worker threads need it for `fetch`, because a
  * `Response` cannot be passed between threads.
@@ -262,7 +287,7 @@ export function createClusterHandle(
   plane: ControlPlane,
   { port, dnsPort, kubeconfigPath, forkCluster, ...rest }: ClusterHandleOptions,
 ): Cluster {
-  const { config, volumesDir, client, informers, clock, time, why, context } = plane;
+  const { config, volumesDir, client, informers, clock, why, context } = plane;
   const connection = adminConnection(config, port);
   const kubeconfig = renderKubeconfig(connection);
   const getKubeconfigFile = kubeconfigFileGetter(
@@ -270,15 +295,8 @@ export function createClusterHandle(
     kubeconfigPath,
     rest.context,
   );
-  const throwIfStopped = (): void => assertRunning(plane);
-  /** Wraps a synchronous method so that it throws once the cluster has stopped. */
-  const guarded =
-    <Args extends unknown[], Result>(method: (...args: Args) => Result) =>
-    (...args: Args): Result => {
-      throwIfStopped();
-      return method(...args);
-    };
   const hostAccess = createHostAccess(plane);
+
   const cluster: Cluster = {
     ...rest,
     [Symbol.asyncDispose]: () => rest.stop(),
@@ -307,25 +325,19 @@ export function createClusterHandle(
     client: trackCalls(clock, createPublicClient(client, plane)),
     informers,
     clock,
-    time: (time && {
-      now: guarded(time.now),
-      ...abortedByStop(plane, { advance: time.advance, settle: time.settle }),
-    }) as ManualTime,
+    time: createTimeHandle(plane) as ManualTime,
     user(userOptions) {
-      throwIfStopped();
+      assertRunning(plane);
       const credential = plane.user(validateUserOptions(userOptions));
       return createUserHandle(credential, renderUserKubeconfig(connection, credential));
     },
     ...trackCalls(clock, createClusterMethods(plane, hostAccess)),
     fault: ((options: FaultOptions | NodeFault) => {
       if (options?.node !== undefined) return addNodeFault(plane, options);
-      throwIfStopped();
+      assertRunning(plane);
       return plane.faults.add(options);
     }) as AddFault,
-    requests: Object.defineProperties(guarded(plane.requests) as RecordedRequests, {
-      clear: { value: guarded(plane.requests.clear) },
-      dropped: { get: () => plane.requests.dropped },
-    }),
+    requests: createRequestsHandle(plane),
     fork(...args: unknown[]) {
       assertNoOptions("fork", args);
       return forkCluster(plane);

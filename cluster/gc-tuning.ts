@@ -42,13 +42,11 @@ export function createIdleDetector(): (sample: IdleSample) => boolean {
   return ({ busy, total, live }) => {
     baselineBytes = Math.min(baselineBytes, total);
     idleSamples = busy < IDLE_UTILIZATION ? idleSamples + 1 : 0;
-    if (
-      idleSamples < MIN_IDLE_SAMPLES ||
-      live > MAX_LIVE_BYTES ||
-      total - Math.max(baselineBytes, live) < MIN_RECLAIMABLE_BYTES
-    )
+    const reclaimableBytes = total - Math.max(baselineBytes, live);
+    if (idleSamples < MIN_IDLE_SAMPLES || live > MAX_LIVE_BYTES || reclaimableBytes < MIN_RECLAIMABLE_BYTES)
       return false;
-    // nothing more can be freed until the heap grows again
+
+    // Nothing more can be freed until the heap grows again.
     baselineBytes = total;
     idleSamples = 0;
     return true;
@@ -142,7 +140,7 @@ export function releaseMemory(): Promise<void> {
       // This allocation triggers the collection. It is never written to, so it takes no physical memory.
       new ArrayBuffer(COLLECTION_TRIGGER_BYTES);
     } catch {
-      // the allocation failed, so V8 collects on its own schedule
+      // The allocation failed, so V8 collects on its own schedule.
     }
   });
 }

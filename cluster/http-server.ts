@@ -52,7 +52,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
 function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions["pods"] {
   if (config.options.outside === false || !config.hasOwnCa) return undefined;
   let identity: KeyAndCert | undefined;
-  // source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient
+  // Source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient.
   const issueIdentity = (): KeyAndCert =>
     issueClientCertificate(
       config.credentials.certificates.ca,
@@ -83,9 +83,11 @@ export async function listen(
   if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, ready);
   routeForkRequests(httpServer.server, plane);
   warnFirstClient(httpServer.server, launcherSettings(plane.config.options).warnings ?? []);
+
   await httpServer.listen({ host: plane.config.host, port, backlog: BACKLOG });
   shutdown.add(() => httpServer.close());
   shutdown.add(() => httpServer.closeStreams());
+
   port = (httpServer.server.address() as AddressInfo).port;
   plane.apiListener = {
     port,

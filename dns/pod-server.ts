@@ -47,15 +47,23 @@ export type PodDnsContext = Omit<SetupContext, "block" | "resolve" | "print" | "
   readonly resolve: DnsHandler;
 };
 
-const PAGES: Readonly<Record<string, readonly [port: number, path: string]>> = {
-  health: [8080, "/health"],
-  ready: [8181, "/ready"],
-  prometheus: [9153, "/metrics"],
+/** The HTTP endpoint that each of these plugins serves. */
+const PAGES: Readonly<Record<string, { readonly defaultPort: number; readonly path: string }>> = {
+  health: { defaultPort: 8080, path: "/health" },
+  ready: { defaultPort: 8181, path: "/ready" },
+  prometheus: { defaultPort: 9153, path: "/metrics" },
 };
 
 /** The port of a directive such as `health :8081`. */
 const portOf = ({ args: [address = ""] }: CorefileDirective, defaultPort: number): number =>
   Number(/:(\d+)$/.exec(address)?.[1] ?? defaultPort);
+
+function pageFor(directive: CorefileDirective, metrics: SetupContext["metrics"]): PodDnsPage | undefined {
+  const page = PAGES[directive.name];
+  if (!page) return undefined;
+  const text = (): string => (directive.name === "prometheus" ? metrics.text() : "OK");
+  return { port: portOf(directive, page.defaultPort), path: page.path, text };
+}
 
 /** A `forward` plugin that queries the cluster's DNS instead of a real upstream server. */
 const forwarding =
@@ -76,6 +84,7 @@ const forwarding =
 export async function createPodServer(options: PodDnsOptions, context: PodDnsContext): Promise<PodDnsServer> {
   const blocks = parseCorefile(options.corefile, { env: options.env });
   const metrics = createMetrics();
+
   // health, ready and prometheus open no ports here: `pages` provides their endpoints.
   const registry = {
     ...PLUGINS,
@@ -92,16 +101,13 @@ export async function createPodServer(options: PodDnsOptions, context: PodDnsCon
   };
   const builtBlocks = await buildBlocks(blocks, setupContext, { registry });
   const runningBlocks = new Blocks(builtBlocks);
-  for (const { plugins } of builtBlocks) for (const plugin of plugins) await plugin.start?.();
-  const pages = blocks.flatMap(({ directives }) =>
-    directives.flatMap((directive): PodDnsPage[] => {
-      const [port, path] = PAGES[directive.name] ?? [];
-      if (port === undefined || path === undefined) return [];
-      return [
-        { port: portOf(directive, port), path, text: () => (directive.name === "prometheus" ? metrics.text() : "OK") },
-      ];
-    }),
-  );
+  for (const { plugins } of builtBlocks) {
+    for (const plugin of plugins) await plugin.start?.();
+  }
+
+  const pages = blocks
+    .flatMap(({ directives }) => directives)
+    .flatMap((directive) => pageFor(directive, metrics) ?? []);
   const exchange = createExchange({
     blocks: () => runningBlocks,
     generation: () => context.cluster.generation,

@@ -34,18 +34,16 @@ class UdpServer extends dns2.UDPServer {
   }
 
   override handle(data: Buffer, from: RemoteInfo): void {
-    const reply = this.exchange(
-      data,
-      from.family === "IPv6" && !from.address.startsWith("::ffff:") ? "udp6" : "udp4",
-      from,
-    );
+    // An IPv6 socket shows an IPv4 client with an address such as `::ffff:10.0.0.1`.
+    const isIPv6Client = from.family === "IPv6" && !from.address.startsWith("::ffff:");
+    const reply = this.exchange(data, isIPv6Client ? "udp6" : "udp4", from);
     if (reply instanceof Promise) reply.then((resolved) => this.#reply(resolved, from)).catch(ignoreError);
     else this.#reply(reply, from);
   }
 
   #reply(reply: Buffer | undefined, to: RemoteInfo): void {
     if (!reply || this.#closed) return;
-    // errors are ignored, because the client may be gone
+    // Errors are ignored, because the client may be gone.
     this.send(reply, to.port, to.address, ignoreError);
   }
 
@@ -69,6 +67,7 @@ class TcpServer extends dns2.TCPServer {
     socket.setTimeout(IDLE_MS, () => socket.destroy());
     socket.on("close", () => this.#open.delete(socket));
     socket.on("error", () => socket.destroy());
+
     let pendingReplies = 0;
     let hasClientEnded = false;
     const endWhenAnswered = (): void => {
@@ -78,6 +77,7 @@ class TcpServer extends dns2.TCPServer {
       hasClientEnded = true;
       endWhenAnswered();
     });
+
     const answerQuery = (message: Buffer): void => {
       const reply = this.exchange(message, "tcp", peer);
       if (!(reply instanceof Promise)) {
@@ -126,13 +126,15 @@ export async function listen(host: string, port: number, exchange: DnsExchange):
     tcp.listen(port, host);
     await waitUntilListening(tcp);
     const boundPort = (tcp.address() as AddressInfo).port;
+
     const udp = new UdpServer(host, exchange);
     try {
       udp.bind({ port: boundPort, address: host, exclusive: true });
       await waitUntilListening(udp);
     } catch (error) {
       await tcp.stop();
-      if (port !== 0 || attemptsLeft === 1 || (error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
+      const canTryAnotherPort = port === 0 && attemptsLeft > 1;
+      if (!canTryAnotherPort || (error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw error;
       continue;
     }
     return {

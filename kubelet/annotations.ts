@@ -22,6 +22,8 @@ const ANNOTATION_PREFIX = "simulate.mockube.dev/";
 
 /** Matches image names and tags that simulate a missing image. */
 const MISSING_IMAGE = /does-?not-?exist|non-?existent|no-such|not-?found/;
+const MAX_EXIT_CODE = 255;
+const SIGKILL_EXIT_CODE = 137;
 
 /** Reads a simulation annotation, preferring the container-specific key to the pod-wide key. */
 export const readContainerAnnotation = (
@@ -59,9 +61,9 @@ function parseSeconds(text = ""): number | undefined {
 export function parseExit(text = ""): ContainerEnding | undefined {
   const [, code, after = "0"] = /^\s*(\d{1,3})(?:\s+after\s+(\S+))?\s*$/.exec(text) ?? [];
   const seconds = parseSeconds(after);
-  return code === undefined || Number(code) > 255 || seconds === undefined
-    ? undefined
-    : { exitCode: Number(code), seconds };
+  if (code === undefined || seconds === undefined) return undefined;
+  const exitCode = Number(code);
+  return exitCode > MAX_EXIT_CODE ? undefined : { exitCode, seconds };
 }
 
 /**
@@ -97,18 +99,19 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
       // Pod-wide `oom` and `exit` annotations apply only to main containers. Other containers must be named in the key.
       const readAnnotation = container.role === "main" ? readContainerAnnotation : readSpecificAnnotation;
       const oomAfterSeconds = parseSeconds(readAnnotation(pod, container.spec, "oom"));
-      if (oomAfterSeconds !== undefined) return { exitCode: 137, seconds: oomAfterSeconds, reason: "OOMKilled" };
+      if (oomAfterSeconds !== undefined)
+        return { exitCode: SIGKILL_EXIT_CODE, seconds: oomAfterSeconds, reason: "OOMKilled" };
       return parseExit(readAnnotation(pod, container.spec, "exit")) ?? base.run(pod, container);
     },
     readyAfter: (pod, container) => parseSecondsOrNever(readContainerAnnotation(pod, container, "ready")) ?? 0,
     failing(pod, container, probe) {
+      // A liveness probe fails from the annotated time on. The other probes fail until the annotated time.
       if (probe === "liveness") {
         const from = parseSeconds(readContainerAnnotation(pod, container.spec, "live"));
         return from === undefined ? base.failing(pod, container, probe) : { from, until: Number.POSITIVE_INFINITY };
       }
-      const until = parseSecondsOrNever(
-        readContainerAnnotation(pod, container.spec, probe === "startup" ? "startup" : "ready"),
-      );
+      const key = probe === "startup" ? "startup" : "ready";
+      const until = parseSecondsOrNever(readContainerAnnotation(pod, container.spec, key));
       // Return a failure window even if its length is zero. Without one, the container's program would decide the
       // probe's result instead of the annotation.
       return until === undefined ? base.failing(pod, container, probe) : { from: 0, until };
@@ -117,7 +120,9 @@ export function createAnnotatedBehaviour(images: ImageChoice): Behaviour {
       annotations && parseSeconds(annotations[`${ANNOTATION_PREFIX}evict`]),
     stopCode(pod, container): number | undefined {
       const text = readContainerAnnotation(pod, container.spec, "stop");
-      return text?.trim() === "ignored" ? undefined : (parseExit(text)?.exitCode ?? base.stopCode(pod, container));
+      const ignoresStopSignal = text?.trim() === "ignored";
+      if (ignoresStopSignal) return undefined;
+      return parseExit(text)?.exitCode ?? base.stopCode(pod, container);
     },
   };
 }

@@ -134,7 +134,7 @@ export const startedEvents = (container: ContainerRuntime): PodEvent[] => [
 ];
 
 /**
- * Builds the Event for a container that was created but failed to start. Source: kuberuntime_container.go
+ * Builds the Events for a container that was created but failed to start. Source: kuberuntime_container.go
  * startContainer.
  */
 export const startFailedEvents = (container: ContainerRuntime, message: string): PodEvent[] => [

@@ -88,6 +88,7 @@ export function createImageManager({ features, areAllPresent, isLoaded, lookup }
         images.add(full);
         return { events: pulledEvents(container, needed, isPresent || areAllPresent) };
       }
+
       const { message, reason } = outcome;
       // A `reason` such as InvalidImageName means that no pull was attempted, so there is no backoff.
       if (reason)
@@ -95,6 +96,7 @@ export function createImageManager({ features, areAllPresent, isLoaded, lookup }
           events: unusableImageEvents(container, needed, reason, message),
           fault: { reason, pull: { failures: 1, retryAt: now + UNUSABLE_IMAGE_RETRY_MS, message, needed } },
         };
+
       const failures = (container.pull?.failures ?? 0) + 1;
       const warnings = features.PullSecretWarningOnlyOnFailure ? missingSecretEvents(missingSecrets(pod)) : [];
       return {

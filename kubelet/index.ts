@@ -60,6 +60,7 @@ function createBehaviourSelector(images: ImageChoice): (node: Node | undefined) 
 
 /** The kubelets of all nodes: each Node object gets one, which runs the pods that are bound to the node. */
 export function createKubelet(options: KubeletOptions = {}): Kubelet {
+  /** Set only while the kubelet is running. */
   let inside: ContainerAccess | undefined;
   return {
     name: "kubelet",
@@ -72,10 +73,10 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
       wakeAddress: async (address) => (await inside?.wakeAddress(address)) ?? false,
     },
     start(ctx) {
-      const network = createNetwork(options.clusterIPs);
-      const { behaviour, containerMode, onSkip, isSecretUnknown } = options;
+      const { behaviour, containerMode, onSkip, isSecretUnknown, leaseRenewMs = 10_000, reach } = options;
       const { release } = ctx;
-      const { leaseRenewMs = 10_000, reach } = options;
+
+      const network = createNetwork(options.clusterIPs);
       const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
       const pressure = runPressure(ctx);
       const conditions = restoreConditions(ctx, pressure.hasMemoryPressure);
@@ -91,6 +92,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         ...(options.inside ? { inside: { containerMode, onSkip, isSecretUnknown, ...options.inside } } : {}),
       });
       inside = pods.runner;
+
       return {
         stop() {
           inside = undefined;

@@ -23,6 +23,7 @@ export interface AddressAllocator {
 const FIRST_HOST = 2;
 const LAST_HOST = 254;
 const HOSTS_PER_SUBNET = LAST_HOST - FIRST_HOST + 1;
+const NODE_ADDRESS_COUNT = 256 * HOSTS_PER_SUBNET;
 
 /** Gives out the lowest free number. */
 class NumberPool {
@@ -48,117 +49,172 @@ class NumberPool {
 
 const nodeAddress = (number: number): string =>
   `172.18.${Math.floor(number / HOSTS_PER_SUBNET)}.${FIRST_HOST + (number % HOSTS_PER_SUBNET)}`;
+
+/** The inverse of `nodeAddress`. Returns undefined for an address that mockube would not assign. */
 function nodeNumber(ip: string): number | undefined {
   const [, block, host] = /^172\.18\.(\d+)\.(\d+)$/.exec(ip)?.map(Number) ?? [];
   return host >= FIRST_HOST && host <= LAST_HOST ? block * HOSTS_PER_SUBNET + host - FIRST_HOST : undefined;
 }
 
-/** Creates the address allocator. `services` is the Service CIDR. */
-export function createNetwork(services?: string): AddressAllocator {
-  const ranges = createSubnets(services);
-  const nodeIPs = new Map<string, string>();
-  const nodeNumbers = new NumberPool();
-  /** Each node's subnet prefixes, such as `10.244.7`. */
-  const subnetsByNode = new Map<string, string[]>();
-  const subnetNumbers = new NumberPool();
-  const ipByPod = new Map<string, string>();
-  const podByIP = new Map<string, string>();
-  /** The host number at which the next search of each subnet begins. */
-  const nextHostBySubnet = new Map<string, number>();
+/** Assigns nodes their own addresses. */
+class NodeAddressTable {
+  private readonly ipByNode = new Map<string, string>();
+  private readonly numbers = new NumberPool();
 
-  const addSubnet = (node: string, subnet: string): string => {
-    subnetsByNode.set(node, [...(subnetsByNode.get(node) ?? []), subnet]);
-    return subnet;
-  };
-  const allocateSubnet = (node: string): string | undefined => {
-    const number = subnetNumbers.take();
-    if (number < ranges.count) return addSubnet(node, ranges.prefixOf(number));
-    subnetNumbers.release(number);
-    return undefined;
-  };
+  getOrAllocate(node: string): string {
+    const assigned = this.ipByNode.get(node);
+    if (assigned) return assigned;
+
+    const number = this.numbers.take();
+    if (number >= NODE_ADDRESS_COUNT) {
+      this.numbers.release(number);
+      throw new Error("no free node address in 172.18.0.0/16");
+    }
+    const ip = nodeAddress(number);
+    this.ipByNode.set(node, ip);
+    return ip;
+  }
+
+  adopt(node: string, ip: string): void {
+    if (this.ipByNode.has(node)) return;
+    const number = nodeNumber(ip);
+    const isGranted = number === undefined || this.numbers.claim(number);
+    if (isGranted) this.ipByNode.set(node, ip);
+  }
+
+  release(node: string): void {
+    const number = nodeNumber(this.ipByNode.get(node) ?? "");
+    if (number !== undefined) this.numbers.release(number);
+    this.ipByNode.delete(node);
+  }
+}
+
+/** Assigns nodes the /24 subnets for their pods. A subnet is written as its prefix, such as `10.244.7`. */
+class NodeSubnetTable {
+  private readonly subnetsByNode = new Map<string, string[]>();
+  private readonly numbers = new NumberPool();
+
+  constructor(private readonly ranges: ReturnType<typeof createSubnets>) {}
+
+  assignPodCIDR(node: string, wanted: string | undefined): string | undefined {
+    if (wanted?.endsWith(".0/24") && !this.subnetsByNode.has(node)) {
+      const prefix = wanted.slice(0, -".0/24".length);
+      const isGranted = this.claim(prefix);
+      if (isGranted) this.add(node, prefix);
+    }
+    const firstSubnet = this.getOrAllocate(node, 0);
+    return firstSubnet && `${firstSubnet}.0/24`;
+  }
+
   /** Returns the node's subnet at `index`, allocating a new subnet if there is none. */
-  const getOrAddSubnet = (node: string, index: number): string | undefined =>
-    subnetsByNode.get(node)?.[index] ?? allocateSubnet(node);
+  getOrAllocate(node: string, index: number): string | undefined {
+    return this.subnetsByNode.get(node)?.[index] ?? this.allocate(node);
+  }
+
+  /** Frees the node's subnets. Addresses that pods still hold in them stay reserved individually. */
+  release(node: string): void {
+    for (const prefix of this.subnetsByNode.get(node) ?? []) {
+      const number = this.ranges.numberOf(prefix);
+      if (number !== undefined) this.numbers.release(number);
+    }
+    this.subnetsByNode.delete(node);
+  }
+
+  private allocate(node: string): string | undefined {
+    const number = this.numbers.take();
+    if (number >= this.ranges.count) {
+      this.numbers.release(number);
+      return undefined;
+    }
+    const prefix = this.ranges.prefixOf(number);
+    this.add(node, prefix);
+    return prefix;
+  }
+
   /**
    * Reserves a subnet and returns whether the node may use it. A subnet outside mockube's ranges, as an external
    * controller manager may assign, is accepted unless it is in 10.0.0.0/8.
    */
-  const claimSubnet = (prefix: string): boolean => {
-    const number = ranges.numberOf(prefix);
-    return number === undefined ? !prefix.startsWith("10.") : subnetNumbers.claim(number);
-  };
-  const findFreeAddress = (prefix: string): string | undefined => {
-    const from = nextHostBySubnet.get(prefix) ?? FIRST_HOST;
+  private claim(prefix: string): boolean {
+    const number = this.ranges.numberOf(prefix);
+    return number === undefined ? !prefix.startsWith("10.") : this.numbers.claim(number);
+  }
+
+  private add(node: string, prefix: string): void {
+    this.subnetsByNode.set(node, [...(this.subnetsByNode.get(node) ?? []), prefix]);
+  }
+}
+
+/** Assigns pods addresses from the subnets of their nodes. */
+class PodAddressTable {
+  private readonly ipByPod = new Map<string, string>();
+  private readonly podByIP = new Map<string, string>();
+  /** The host number at which the next search of each subnet begins. */
+  private readonly nextHostBySubnet = new Map<string, number>();
+
+  constructor(private readonly subnets: NodeSubnetTable) {}
+
+  getOrAllocate(node: string, podUID: string): string | undefined {
+    const assigned = this.ipByPod.get(podUID);
+    if (assigned) return assigned;
+
+    let ip: string | undefined;
+    // Keep trying subnets, because even a newly added one can be full. Its addresses may be held by pods from before
+    // a restart, or by pods of a deleted node.
+    for (let index = 0; ip === undefined; index++) {
+      const subnet = this.subnets.getOrAllocate(node, index);
+      if (subnet === undefined) return undefined;
+      ip = this.nextFreeAddress(subnet);
+    }
+    this.assign(podUID, ip);
+    return ip;
+  }
+
+  adopt(podUID: string, ip: string): void {
+    if (!this.ipByPod.has(podUID) && !this.podByIP.has(ip)) this.assign(podUID, ip);
+  }
+
+  release(podUID: string): void {
+    const ip = this.ipByPod.get(podUID);
+    if (ip === undefined) return;
+    this.ipByPod.delete(podUID);
+    if (this.podByIP.get(ip) === podUID) this.podByIP.delete(ip);
+  }
+
+  private assign(podUID: string, ip: string): void {
+    this.ipByPod.set(podUID, ip);
+    this.podByIP.set(ip, podUID);
+  }
+
+  /** Searches a subnet in round-robin order, and remembers where to continue. */
+  private nextFreeAddress(prefix: string): string | undefined {
+    let host = this.nextHostBySubnet.get(prefix) ?? FIRST_HOST;
     for (let i = 0; i < HOSTS_PER_SUBNET; i++) {
-      const host = FIRST_HOST + ((from - FIRST_HOST + i) % HOSTS_PER_SUBNET);
       const ip = `${prefix}.${host}`;
-      if (podByIP.has(ip)) continue;
-      nextHostBySubnet.set(prefix, host === LAST_HOST ? FIRST_HOST : host + 1);
+      host = host === LAST_HOST ? FIRST_HOST : host + 1;
+      if (this.podByIP.has(ip)) continue;
+      this.nextHostBySubnet.set(prefix, host);
       return ip;
     }
     return undefined;
-  };
+  }
+}
 
+/** Creates the address allocator. `services` is the Service CIDR. */
+export function createNetwork(services?: string): AddressAllocator {
+  const nodes = new NodeAddressTable();
+  const subnets = new NodeSubnetTable(createSubnets(services));
+  const pods = new PodAddressTable(subnets);
   return {
-    nodeIP(node) {
-      const assigned = nodeIPs.get(node);
-      if (assigned) return assigned;
-      const number = nodeNumbers.take();
-      const ip = nodeAddress(number);
-      if (number >= 256 * HOSTS_PER_SUBNET) {
-        nodeNumbers.release(number);
-        throw new Error("no free node address in 172.18.0.0/16");
-      }
-      nodeIPs.set(node, ip);
-      return ip;
-    },
-    podCIDR(node, wanted) {
-      const prefix = wanted?.endsWith(".0/24") ? wanted.slice(0, -".0/24".length) : undefined;
-      if (prefix !== undefined && !subnetsByNode.has(node) && claimSubnet(prefix)) addSubnet(node, prefix);
-      const firstSubnet = getOrAddSubnet(node, 0);
-      return firstSubnet && `${firstSubnet}.0/24`;
-    },
-    allocate(node, podUID) {
-      const assigned = ipByPod.get(podUID);
-      if (assigned) return assigned;
-      let ip: string | undefined;
-      // Keep trying subnets, because even a newly added one can be full. Its addresses may be held by pods from before
-      // a restart, or by pods of a deleted node.
-      for (let index = 0; ip === undefined; index++) {
-        const subnet = getOrAddSubnet(node, index);
-        if (subnet === undefined) return undefined;
-        ip = findFreeAddress(subnet);
-      }
-      ipByPod.set(podUID, ip);
-      podByIP.set(ip, podUID);
-      return ip;
-    },
-    adopt(podUID, ip) {
-      if (ipByPod.has(podUID) || podByIP.has(ip)) return;
-      ipByPod.set(podUID, ip);
-      podByIP.set(ip, podUID);
-    },
-    adoptNode(node, ip) {
-      const number = nodeNumber(ip);
-      if (nodeIPs.has(node) || (number !== undefined && !nodeNumbers.claim(number))) return;
-      nodeIPs.set(node, ip);
-    },
-    release(podUID) {
-      const ip = ipByPod.get(podUID);
-      if (ip === undefined) return;
-      ipByPod.delete(podUID);
-      if (podByIP.get(ip) === podUID) podByIP.delete(ip);
-    },
+    nodeIP: (node) => nodes.getOrAllocate(node),
+    podCIDR: (node, wanted) => subnets.assignPodCIDR(node, wanted),
+    allocate: (node, podUID) => pods.getOrAllocate(node, podUID),
+    adopt: (podUID, ip) => pods.adopt(podUID, ip),
+    adoptNode: (node, ip) => nodes.adopt(node, ip),
+    release: (podUID) => pods.release(podUID),
     releaseNode(node) {
-      const number = nodeNumber(nodeIPs.get(node) ?? "");
-      if (number !== undefined) nodeNumbers.release(number);
-      nodeIPs.delete(node);
-      // Free the node's subnets. Addresses that pods still hold in them stay reserved individually.
-      for (const prefix of subnetsByNode.get(node) ?? []) {
-        const number = ranges.numberOf(prefix);
-        if (number !== undefined) subnetNumbers.release(number);
-      }
-      subnetsByNode.delete(node);
+      nodes.release(node);
+      subnets.release(node);
     },
   };
 }

@@ -101,10 +101,10 @@ function predictEntrypoint(
   if (!profile) return isBatch ? { run: SUCCESS, stopCode: KILLED } : { stopCode: 0 };
   if (profile.requiredEnv && !hasAnyEnvVar(container, profile.requiredEnv))
     return { run: { exitCode: 1, seconds: 0 }, stopCode: KILLED };
-  if (profile.exitCode === "shell")
-    return container.stdin || container.tty
-      ? { run: FOREVER, ...IGNORES_SIGTERM }
-      : { run: SUCCESS, ...IGNORES_SIGTERM };
+  if (profile.exitCode === "shell") {
+    const isInteractive = container.stdin || container.tty;
+    return { run: isInteractive ? FOREVER : SUCCESS, ...IGNORES_SIGTERM };
+  }
   if (profile.exitCode !== undefined) return { run: { exitCode: profile.exitCode, seconds: 0 }, stopCode: KILLED };
   return { run: FOREVER, stopCode: profile.stopCode ?? 0 };
 }
@@ -115,11 +115,12 @@ function predictEntrypoint(
  */
 function predictCommand(argv: readonly string[], isBatch: boolean): ContainerPrediction {
   if (MISSING_PROGRAM_PATTERN.test(argv[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(argv[0] ?? "") };
-  const { exitCode, seconds, unknown, isServer } = readCommand(argv);
+
+  const { exitCode, seconds, unknown: hasUnknownProgram, isServer } = readCommand(argv);
   if (isServer) return { run: FOREVER, stopCode: 0 };
   const run = { exitCode, seconds };
-  if (!unknown) return isQuiet(argv) ? { ports: NO_PORTS, run, ...IGNORES_SIGTERM } : { run, ...IGNORES_SIGTERM };
-  return isBatch ? { run, stopCode: KILLED } : { stopCode: 0 };
+  if (hasUnknownProgram) return isBatch ? { run, stopCode: KILLED } : { stopCode: 0 };
+  return isQuiet(argv) ? { ports: NO_PORTS, run, ...IGNORES_SIGTERM } : { run, ...IGNORES_SIGTERM };
 }
 
 /** Predicts a container's behaviour. `profile` is its entry in the image table, if it has one. */
@@ -130,16 +131,19 @@ export function predictContainer(
   profile: ImageProfile | undefined,
 ): ContainerPrediction {
   const { command = [], args = [] } = container;
+  // Without a `command`, `args` name the program to run, unless the image has an entrypoint or they start with a flag.
   const usesEntrypoint =
     command.length === 0 && (args.length === 0 || profile?.hasEntrypoint === true || args[0].startsWith("-"));
   const isBatchMain = role === "main" && isBatch;
   const argv = [...command, ...args];
   const isInteractiveShell = (container.stdin || container.tty) && isShell(argv);
+
   let prediction: ContainerPrediction;
   if (usesEntrypoint) prediction = predictEntrypoint(container, profile, isBatchMain);
   else if (isInteractiveShell) prediction = { run: FOREVER, ...IGNORES_SIGTERM };
   else prediction = predictCommand(argv, isBatchMain);
   if (!profile) return prediction;
+
   const runsImageDefaults = usesEntrypoint && args.length === 0 && hasDefaultConfig(container);
   // Keep the spread last to save memory. Properties after a spread would give every container's prediction a separate
   // V8 hidden class.

@@ -165,9 +165,11 @@ export type Conversion = (object: ApiObject, apiVersion: string) => Promise<ApiO
 /**
  * The definition of one kind: discovery, OpenAPI, tables, decoding, validation, subresources and storage keys all
  * derive from it.
- * All hooks are pure; `prepare…` and `defaults` may edit their object, `validate…` must not.
- * Order in the pipeline (registry.BeforeCreate / BeforeUpdate): decode → defaults → mutating admission → prepareFor… →
- * validate… → canonicalise.
+ *
+ * Hooks have no side effects, except that `defaults` and the `prepareFor…` hooks may edit the object passed to them.
+ *
+ * A write goes through these steps: decode → defaults → mutating admission → prepareFor… → validate… → canonicalise.
+ * Source: registry.BeforeCreate and BeforeUpdate.
  */
 export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, TypedResource<T> {
   readonly group: string;
@@ -306,6 +308,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   readonly unselectable?: (field: string) => string;
   /** Set for a namespaced kind that does not support the field selector metadata.namespace. */
   readonly rejectsNamespaceSelector?: true;
+  /** The status subresource, or `true` for one with the default behaviour. */
   readonly status?: ViewSubresource<T> | true;
   readonly scale?: ScaleSubresource<T>;
   /** Subresources that are views of the same object. */
@@ -330,7 +333,10 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
 export const apiVersionOf = (kind: Pick<Kind, "group" | "version">): string =>
   kind.group ? `${kind.group}/${kind.version}` : kind.version;
 /** Returns the group of an apiVersion: `apps` for `apps/v1`, and "" for `v1`. */
-export const groupOf = (apiVersion = ""): string => apiVersion.slice(0, Math.max(apiVersion.lastIndexOf("/"), 0));
+export function groupOf(apiVersion = ""): string {
+  const slash = apiVersion.lastIndexOf("/");
+  return slash < 0 ? "" : apiVersion.slice(0, slash);
+}
 
 /** Returns the kind in its stored version, usually the kind itself. */
 export const storedKind = (kind: Kind): Kind => kind.storedAs?.kind ?? kind;
@@ -348,6 +354,12 @@ export function convert(object: ApiObject, from: Kind, to: Kind): ApiObject {
   return to.storedAs ? to.storedAs.fromStored(stored) : stored;
 }
 
+/**
+ * The storage prefix of each kind. It is cached because every request needs several prefixes, and a reused string is
+ * faster as a map key.
+ */
+const prefixes = new WeakMap<Kind, string>();
+
 /** Returns a kind's storage key prefix, such as `/registry/pods/`. */
 export const storagePrefix = (kind: Kind): string => {
   let prefix = prefixes.get(kind);
@@ -358,11 +370,6 @@ export const storagePrefix = (kind: Kind): string => {
   }
   return prefix;
 };
-/**
- * The storage prefix of each kind. It is cached because every request needs several prefixes, and a reused string is
- * faster as a map key.
- */
-const prefixes = new WeakMap<Kind, string>();
 
 /** Returns an object's storage key, such as `/registry/pods/default/web-0`. */
 export const storageKey = (kind: Kind, namespace: string, name: string): string =>

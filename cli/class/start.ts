@@ -36,10 +36,13 @@ export interface ClassFlags {
 const INTERRUPTED_EXIT_CODE = 130;
 
 async function readNamesFile(file: string, columns: readonly string[] | undefined): Promise<readonly string[]> {
-  const { text, guessed } = decodeList(await readUserFile(file), file);
+  const { text, guessed: guessedEncoding } = decodeList(await readUserFile(file), file);
   const { names, headings } = readClassList(text, file, columns);
   assertClassFits(names.length);
-  const details = [...(headings.length > 0 ? [`column ${headings.join(" + ")}`] : []), ...(guessed ? [guessed] : [])];
+
+  const details: string[] = [];
+  if (headings.length > 0) details.push(`column ${headings.join(" + ")}`);
+  if (guessedEncoding) details.push(guessedEncoding);
   const source = details.length > 0 ? `${file} (${details.join(", ")})` : file;
   printStderr(`Read ${names.length} ${names.length === 1 ? "name" : "names"} from ${source}: ${names.join("; ")}`);
   return names;
@@ -67,19 +70,23 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   void signalled.then(() => {
     if (isStarting) process.exit(INTERRUPTED_EXIT_CODE);
   });
+
   const folder = path.resolve(flags.state);
   const address = resolveClassAddress(flags.host);
   const { lab, again, port, language, isLanguageSet, pace } = flags;
   const names = await resolveNames(flags);
+
   const progress = await spinner();
   const onProgress = (ready: number, total: number): void =>
     progress.step(`Starting: ${ready} of ${total} clusters are ready`);
+  // This is a string with the reason if no sandbox is available.
   const sandbox = await localSandbox();
   const labClass = await openClass({
     ...{ folder, address, names, lab, again, port, language, isLanguageSet, pace, onProgress },
     ...(typeof sandbox === "string" ? {} : { sandbox }),
   }).finally(() => progress.fail());
   isStarting = false;
+
   try {
     const handouts = await writeHandouts(folder, labClass.learners);
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
@@ -89,6 +96,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     if (typeof sandbox === "string")
       warn(`the web UI has no terminal, so learners need kubectl on their own machines: ${sandbox}`);
     if (isLocal(address)) warn(`only this machine can open these links. To share them, use ${suggestHostFlags()}`);
+
     releaseMemoryWhenIdle();
     await signalled;
     printStderr("", "Stopping");

@@ -13,10 +13,9 @@ export function detectResolver(platform: string, files: MachineFiles): ResolverN
   if (platform === "darwin") return "macos";
   // /run/systemd/resolve shows that the service has started, not merely that it is installed.
   if (files.list("/run/systemd").includes("resolve")) return "systemd-resolved";
-  return networkManagerUsesDnsmasq(files) ||
-    files.list("/etc").some((name) => name === "dnsmasq.conf" || name === "dnsmasq.d")
-    ? "dnsmasq"
-    : undefined;
+  if (networkManagerUsesDnsmasq(files)) return "dnsmasq";
+  const hasDnsmasqConfig = files.list("/etc").some((name) => name === "dnsmasq.conf" || name === "dnsmasq.d");
+  return hasDnsmasqConfig ? "dnsmasq" : undefined;
 }
 
 /** The first version of systemd that reads delegate files. */
@@ -75,18 +74,18 @@ export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
     ...(config ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm),
     ...(debianDefaults ?? "").matchAll(/^\s*CONFIG_DIR\s*=\s*"?([^"\s]+)/gm),
   ];
-  const folders = settings
-    .map(([, value = ""]) => value.split(","))
-    .filter(([, ...suffixes]) => includesOurFile(suffixes));
-  return folders[0]?.[0]?.replace(/\/+$/, "");
+  for (const [, value = ""] of settings) {
+    const [folder, ...suffixes] = value.split(",");
+    if (includesOurFile(suffixes)) return folder.replace(/\/+$/, "");
+  }
+  return undefined;
 }
 
 /** Whether the suffix filters of a `conf-dir` setting let dnsmasq load mockube.conf. */
 function includesOurFile(suffixes: readonly string[]): boolean {
   const included = suffixes.filter((suffix) => suffix.startsWith("*")).map((suffix) => suffix.slice(1));
   const excluded = suffixes.filter((suffix) => !suffix.startsWith("*"));
-  return (
-    (included.length === 0 || included.some((suffix) => "mockube.conf".endsWith(suffix))) &&
-    !excluded.some((suffix) => suffix && "mockube.conf".endsWith(suffix))
-  );
+  const isIncluded = included.length === 0 || included.some((suffix) => "mockube.conf".endsWith(suffix));
+  const isExcluded = excluded.some((suffix) => suffix !== "" && "mockube.conf".endsWith(suffix));
+  return isIncluded && !isExcluded;
 }

@@ -99,9 +99,11 @@ export function install(machine: ResolverMachine, setup: ResolverSetup, retryCom
   assertNoForeignFiles(machine, setup);
   const outdated = files.filter(({ file, text }) => machine.read(file) !== text);
   if (outdated.length === 0) return files.map(({ file }) => `${file} is up to date`);
+
   for (const { file, text } of outdated) changeFile("write", file, retryCommand, () => machine.write(file, text));
   const fileList = outdated.map(({ file }) => file).join(" and ");
-  return [...outdated.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${fileList}`)];
+  const commandMessages = runAll(machine, commands, `wrote ${fileList}`);
+  return [...outdated.map(({ file }) => `wrote ${file}`), ...commandMessages];
 }
 
 /** Returns the locations that contain files written by mockube. Each returned location lists only those files. */
@@ -126,9 +128,6 @@ export function remove(
 ): string[] {
   const stopMessages = runAll(machine, stop, `nothing was removed (this may need sudo: sudo ${retryCommand})`);
   for (const file of files) changeFile("remove", file, retryCommand, () => machine.remove(file));
-  return [
-    ...stopMessages,
-    ...files.map((file) => `removed ${file}`),
-    ...runAll(machine, removed, `removed ${files.join(" and ")}`),
-  ];
+  const cleanupMessages = runAll(machine, removed, `removed ${files.join(" and ")}`);
+  return [...stopMessages, ...files.map((file) => `removed ${file}`), ...cleanupMessages];
 }

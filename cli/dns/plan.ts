@@ -127,7 +127,7 @@ const RESOLVER_METHODS = {
     }),
     commands: [["systemctl", "restart", "dnsmasq"]],
   },
-  // NetworkManager starts its own dnsmasq, which reads only this folder
+  // NetworkManager starts its own dnsmasq, which reads only this folder.
   networkmanager: {
     resolver: "dnsmasq",
     files: ({ address, port, domain }) => ({
@@ -150,17 +150,21 @@ export function installLocations(domain: string, folder?: string): readonly Reso
   const responder = { address: "", port: 0, domain };
   return Object.values<ResolverMethod>(RESOLVER_METHODS).map(
     ({ resolver, files, commands, stop = [], removed = commands }) => {
-      return { resolver, files: Object.keys({ ...files(responder, folder), ...files(responder) }), stop, removed };
+      const inDetectedFolder = files(responder, folder);
+      const inDefaultFolder = files(responder);
+      return { resolver, files: Object.keys({ ...inDetectedFolder, ...inDefaultFolder }), stop, removed };
     },
   );
 }
+
+const joinLines = (lines: readonly string[]): string => `${lines.join("\n")}\n`;
 
 /** Returns the setup that sends only queries for the cluster's domain to the cluster. */
 export function planSetup({ method, folder }: ResolverChoice, responder: Responder): ResolverSetup {
   const { resolver, files, commands }: ResolverMethod = RESOLVER_METHODS[method];
   const renderedFiles = Object.entries(files(responder, folder)).map(([file, lines]) => ({
     file,
-    text: `${[FILE_HEADER, ...lines].join("\n")}\n`,
+    text: joinLines([FILE_HEADER, ...lines]),
   }));
   return { resolver, files: renderedFiles, commands };
 }
@@ -176,10 +180,11 @@ export function installScript({ resolver, files, commands }: ResolverSetup): str
     `cat > ${shellQuote(file)} <<'END'`,
     `${text}END`,
   ]);
-  return `${[`# ${resolver}`, ...writeCommands, ...commands.map(formatCommand)].join("\n")}\n`;
+  return joinLines([`# ${resolver}`, ...writeCommands, ...commands.map(formatCommand)]);
 }
 
 /** Returns a shell script that is equivalent to `remove --yes`. */
 export function removeScript({ resolver, files, stop, removed }: ResolverRemoval): string {
-  return `${[`# ${resolver}`, ...stop.map(formatCommand), ...files.map((file) => `rm ${shellQuote(file)}`), ...removed.map(formatCommand)].join("\n")}\n`;
+  const deleteCommands = files.map((file) => `rm ${shellQuote(file)}`);
+  return joinLines([`# ${resolver}`, ...stop.map(formatCommand), ...deleteCommands, ...removed.map(formatCommand)]);
 }

@@ -78,6 +78,7 @@ Examples:
 }
 
 const rootOf = ({ root }: SetupFlags): string => path.resolve(root);
+const formatRootFlag = (root: string): string => (root === "/" ? "" : ` --root ${root}`);
 
 async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const root = rootOf(flags);
@@ -89,11 +90,13 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
       `found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query ${responder.address} port ${responder.port} for ${responder.domain}`,
     );
   }
+
   const method = detectMethod(resolver, machine);
   if ("fault" in method) throw new UserError(method.fault);
   const setup = planSetup(method, responder);
   assertNoForeignFiles(machine, setup);
-  // remove files left by another method or an older mockube
+
+  // Find the files left by another method or by an older mockube, which must be removed.
   const newFiles = new Set(setup.files.map(({ file }) => file));
   const obsolete = findInstalled(machine, installLocations(responder.domain, method.folder)).filter(
     (location) => location.resolver === resolver && !location.files.some((file) => newFiles.has(file)),
@@ -102,12 +105,11 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
     for (const script of [...obsolete.map(removeScript), installScript(setup)]) printFile(script);
     return;
   }
-  const retryCommand = `mockube dns install --yes --for ${resolver} --dns-port ${responder.port}${root === "/" ? "" : ` --root ${root}`}`;
-  const actionLines = [
-    ...obsolete.flatMap((location) => remove(machine, location, retryCommand)),
-    ...install(machine, setup, retryCommand),
-  ];
-  print(...actionLines);
+
+  const retryCommand = `mockube dns install --yes --for ${resolver} --dns-port ${responder.port}${formatRootFlag(root)}`;
+  const removalMessages = obsolete.flatMap((location) => remove(machine, location, retryCommand));
+  const installMessages = install(machine, setup, retryCommand);
+  print(...removalMessages, ...installMessages);
 }
 
 /** Returns the address of the cluster's DNS: from the flags, else from the running cluster. */
@@ -127,15 +129,16 @@ function doRemove(flags: SetupFlags): void {
   const locations = installLocations(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
     ({ resolver }) => !flags.for || resolver === flags.for,
   );
-  // Warn about existing files that mockube did not write. For a missing file, mockube's marker stands in as the
-  // content, which suppresses the warning.
-  for (const file of locations.flatMap(({ files }) => files))
-    if (!isWrittenByMockube(machine.read(file) ?? "# mockube:"))
+  for (const file of locations.flatMap(({ files }) => files)) {
+    const text = machine.read(file);
+    if (text !== undefined && !isWrittenByMockube(text))
       printStderr(`${file} was not created by mockube and is left unchanged`);
+  }
+
   const installed = findInstalled(machine, locations);
   if (installed.length === 0) printStderr("there is nothing to remove");
+  const retryCommand = `mockube dns remove --yes${formatRootFlag(root)}`;
   for (const location of installed) {
-    const retryCommand = `mockube dns remove --yes${root === "/" ? "" : ` --root ${root}`}`;
     if (flags.yes) print(...remove(machine, location, retryCommand));
     else printFile(removeScript(location));
   }

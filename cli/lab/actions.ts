@@ -77,7 +77,9 @@ function whyText({ lab, progress }: LabSession): readonly string[] {
 /** Prints the current step, or the closing text if the lab is finished. */
 async function printStep(session: LabSession): Promise<void> {
   const { lab, progress } = session;
-  print(...stepText(lab, progress, stepAt(session) ? undefined : await labAfter(lab)));
+  const isFinished = !stepAt(session);
+  const nextLab = isFinished ? await labAfter(lab) : undefined;
+  print(...stepText(lab, progress, nextLab));
 }
 
 export async function hint(session: LabSession): Promise<void> {
@@ -86,15 +88,17 @@ export async function hint(session: LabSession): Promise<void> {
 }
 
 async function solve(session: LabSession): Promise<LabSession> {
-  const { solved, ran } = await solveStep(session);
-  print(...(ran ? [phrasesFor(session.progress).solvedBy, ...codeText(ran)] : []), ...whyText(solved));
-  return solved;
+  const { solved: solvedSession, ran: commands } = await solveStep(session);
+  const commandLines = commands ? [phrasesFor(session.progress).solvedBy, ...codeText(commands)] : [];
+  print(...commandLines, ...whyText(solvedSession));
+  return solvedSession;
 }
 
 export async function next(session: LabSession, { anyway }: { readonly anyway?: boolean }): Promise<void> {
   const { lab, progress } = session;
   if (lab.exam && isAtEnd(session)) return print(...lastTaskText(lab, progress));
   if (lab.exam || hasPassedAll(session)) return printStep(await nextStep(session));
+
   // With `--anyway`, mockube solves the step instead of checking it.
   let completedSession = session;
   if (anyway) completedSession = await solve(session);
@@ -108,8 +112,10 @@ export async function step(session: LabSession, { number }: { readonly number: n
 }
 
 export async function solution(session: LabSession): Promise<void> {
-  for (const { title, commands } of solutions(session))
-    print(...(session.lab.exam ? ["", bold(title)] : []), ...codeText(commands));
+  for (const { title, commands } of solutions(session)) {
+    const heading = session.lab.exam ? ["", bold(title)] : [];
+    print(...heading, ...codeText(commands));
+  }
 }
 
 export async function finish(session: LabSession): Promise<void> {

@@ -41,7 +41,7 @@ const highlightCode = (line: string): string =>
 /** Formats a block of code so that it can be copied. */
 export function codeText(code: string): readonly string[] {
   const lines = linesOf(code.replaceAll("\t", "    "));
-  // indenting would change the meaning of a here-document or YAML
+  // Indenting would change the meaning of a here-document or of YAML.
   const isIndentSensitive = lines.some((line) => line.startsWith(" ") || line.includes("<<"));
   return lines.map((line) => (isIndentSensitive ? "" : "    ") + cyan(line));
 }
@@ -63,9 +63,12 @@ interface RenderedLine {
   readonly isCode?: boolean;
 }
 
-/** Renders the content of a list item or a quote, with `marker` before its first line and `indent` before the others. */
+/**
+ * Renders the content of a list item or a quote, with `marker` before its first line and `indent` before the others.
+ */
 function renderNested({ children }: MarkdownNode, marker: string, indent: string, width: number): RenderedLine[] {
   const lines = renderBlocks(children, width - indent.length);
+  // Code gets no prefix, so the marker needs a line of its own.
   if (lines[0]?.isCode) lines.unshift({ text: "" });
   return lines.map((line, i) => {
     const prefix = i === 0 ? marker : indent;
@@ -105,7 +108,9 @@ function renderBlock(node: MarkdownNode, width: number): RenderedLine[] {
  */
 function endLineOf({ token, children }: MarkdownNode): number {
   const lastChild = children.at(-1);
-  return lastChild && token.type.includes("list") ? endLineOf(lastChild) : (token.map?.[1] ?? 0);
+  if (lastChild && token.type.includes("list")) return endLineOf(lastChild);
+  const [, endLine = 0] = token.map ?? [];
+  return endLine;
 }
 
 /** Renders blocks, with a blank line between those that have one in the source. */

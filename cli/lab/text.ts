@@ -12,7 +12,7 @@ const COMMANDS = "mockube lab check | hint | solution | next | reset";
 const COMMANDS_IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
 const COMMANDS_AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | reset | finish";
 
-/** Formats the end of a finished lab: its steps, and what to do next.  */
+/** Formats the end of a finished lab: its steps, and what to do next. */
 export function recapText(lab: Lab, progress: Progress, nextLab?: Lab): readonly string[] {
   const phrases = phrasesFor(progress);
   const { title, steps } = inLanguage(lab, progress.language);
@@ -34,28 +34,23 @@ export function stepText(lab: Lab, progress: Progress, nextLab?: Lab): readonly 
   const texts = textsAt(lab, progress);
   const phrases = phrasesFor(progress);
   if (!texts) return recapText(lab, progress, nextLab);
+
   const isFinished = progress.finished > 0;
-  let time = "";
-  if (lab.exam) time = isFinished ? `, ${phrases.isOver}` : `, ${minutesLeft(lab, progress)} min`;
-  const examCommands = isFinished ? COMMANDS_AFTER_EXAM : COMMANDS_IN_EXAM;
-  const commands = lab.exam ? examCommands : COMMANDS;
-  return [
-    "",
-    `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(texts.title)}`,
-    "",
-    ...renderMarkdown(texts.text),
-    "",
-    dim(commands),
-  ];
+  let position = `${progress.step + 1}/${lab.steps.length}`;
+  let commands = COMMANDS;
+  if (lab.exam) {
+    position += isFinished ? `, ${phrases.isOver}` : `, ${minutesLeft(lab, progress)} min`;
+    commands = isFinished ? COMMANDS_AFTER_EXAM : COMMANDS_IN_EXAM;
+  }
+  return ["", `${dim(position)} ${bold(texts.title)}`, "", ...renderMarkdown(texts.text), "", dim(commands)];
 }
 
 /** Formats the advice shown after an exam's last task, including any tasks not yet started. */
 export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
   const phrases = phrasesFor(progress);
   const unstarted = lab.steps.flatMap((_, i) => (progress.prepared.includes(i) ? [] : [i + 1]));
-  return renderMarkdown(
-    [phrases.lastTask, ...(unstarted.length > 0 ? [phrases.neverBegun(unstarted.join(", "))] : [])].join("\n"),
-  );
+  if (unstarted.length === 0) return renderMarkdown(phrases.lastTask);
+  return renderMarkdown(`${phrases.lastTask}\n${phrases.neverBegun(unstarted.join(", "))}`);
 }
 
 /** Formats a failed check's message and evidence. */
@@ -73,17 +68,20 @@ function suggestLessons(steps: ExamResult["steps"], { practise }: LabPhrases): r
     : ["", practise, ...[...lessons].map((name) => `    ${cyan(`mockube lab start ${name}`)}`)];
 }
 
+function taskResultText(task: ExamResult["steps"][number], phrases: LabPhrases): readonly string[] {
+  const { title, points: earnedPoints, of: maxPoints, missing, isNotBegun } = task;
+  const mark = earnedPoints === maxPoints ? green("✓") : red("✗");
+  const problems = isNotBegun ? [phrases.notBegun] : missing;
+  const problemLines = problems.flatMap((text) => renderMarkdown(text)).map((line) => `       ${dim(line)}`);
+  return [`${mark} ${earnedPoints}/${maxPoints}  ${title}`, ...problemLines];
+}
+
 /** Formats an exam result, with each task's points and whether the learner passed. */
 export function resultText(lab: Lab, progress: Pick<Progress, "language">, result: ExamResult): readonly string[] {
   const { steps, passed, points, all: totalPoints, took, minutes, pass } = result;
   const phrases = phrasesFor(progress);
   return [
-    ...steps.flatMap(({ title, points: earnedPoints, of: maxPoints, missing, isNotBegun }) => [
-      `${earnedPoints === maxPoints ? green("✓") : red("✗")} ${earnedPoints}/${maxPoints}  ${title}`,
-      ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((text) =>
-        renderMarkdown(text).map((line) => `       ${dim(line)}`),
-      ),
-    ]),
+    ...steps.flatMap((task) => taskResultText(task, phrases)),
     ...suggestLessons(steps, phrases),
     "",
     `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, totalPoints, took, minutes, pass)}`,

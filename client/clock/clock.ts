@@ -36,6 +36,64 @@ interface ManualTimer {
   readonly run: () => void;
 }
 
+const firesBefore = (a: ManualTimer, b: ManualTimer): boolean =>
+  a.due < b.due || (a.due === b.due && a.order < b.order);
+
+/** A binary heap with the earliest timer at the top. Cancelled timers are removed lazily, when they reach the top. */
+class ManualTimerHeap {
+  private readonly timers: ManualTimer[] = [];
+  private readonly cancelled = new WeakSet<ManualTimer>();
+
+  add(timer: ManualTimer): void {
+    const { timers } = this;
+    timers.push(timer);
+
+    // Move the new timer up until its parent fires before it.
+    let index = timers.length - 1;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
+      if (!firesBefore(timer, timers[parent])) return;
+      this.swap(index, parent);
+      index = parent;
+    }
+  }
+
+  cancel(timer: ManualTimer): void {
+    this.cancelled.add(timer);
+  }
+
+  /** Returns the earliest timer that has not been cancelled. */
+  peek(): ManualTimer | undefined {
+    while (this.timers.length > 0 && this.cancelled.has(this.timers[0])) this.removeTop();
+    return this.timers[0];
+  }
+
+  removeTop(): void {
+    const { timers } = this;
+    const last = timers.pop();
+    if (!last || timers.length === 0) return;
+
+    // Put the last timer at the top, and move it down until it fires before both of its children.
+    timers[0] = last;
+    let index = 0;
+    for (;;) {
+      const left = 2 * index + 1;
+      const right = left + 1;
+      let earliest = index;
+      if (left < timers.length && firesBefore(timers[left], timers[earliest])) earliest = left;
+      if (right < timers.length && firesBefore(timers[right], timers[earliest])) earliest = right;
+      if (earliest === index) return;
+      this.swap(index, earliest);
+      index = earliest;
+    }
+  }
+
+  private swap(i: number, j: number): void {
+    const { timers } = this;
+    [timers[i], timers[j]] = [timers[j], timers[i]];
+  }
+}
+
 /** A clock that moves only when you advance it. */
 export interface ManualClock extends Clock {
   /**
@@ -59,76 +117,55 @@ export interface ManualClock extends Clock {
 export function manualClock(start: number): ManualClock {
   let now = start;
   let nextOrder = 0;
-  // A binary heap ordered by (due, order). Cancelled timers are removed lazily, when they reach the top.
-  const heap: ManualTimer[] = [];
-  const cancelled = new WeakSet<ManualTimer>();
+  const heap = new ManualTimerHeap();
   /** Timers that do not repeat. */
   const oneShotTimers = new Set<ManualTimer>();
+  /** Recurring timers that were set as `"scheduled"`. */
   const scheduledTimers = new Set<ManualTimer>();
   const untrack = (timer: ManualTimer): void => {
     oneShotTimers.delete(timer);
     scheduledTimers.delete(timer);
   };
-  const firesBefore = (a: ManualTimer, b: ManualTimer): boolean =>
-    a.due < b.due || (a.due === b.due && a.order < b.order);
-  const push = (timer: ManualTimer): void => {
-    let i = heap.push(timer) - 1;
-    for (let parent = (i - 1) >> 1; i > 0 && firesBefore(heap[i], heap[parent]); i = parent, parent = (i - 1) >> 1) {
-      [heap[i], heap[parent]] = [heap[parent], heap[i]];
-    }
+  /** Removes and returns the earliest timer, if it is due by `time`. */
+  const takeDue = (time: number): ManualTimer | undefined => {
+    const earliest = heap.peek();
+    const isDue = earliest !== undefined && earliest.due <= time;
+    if (!isDue) return undefined;
+    heap.removeTop();
+    untrack(earliest);
+    return earliest;
   };
-  const pop = (): void => {
-    const last = heap.pop()!;
-    if (heap.length === 0) return;
-    heap[0] = last;
-    for (let i = 0; ; ) {
-      const left = 2 * i + 1;
-      let smallest = i;
-      if (left < heap.length && firesBefore(heap[left], heap[smallest])) smallest = left;
-      if (left + 1 < heap.length && firesBefore(heap[left + 1], heap[smallest])) smallest = left + 1;
-      if (smallest === i) return;
-      [heap[i], heap[smallest]] = [heap[smallest], heap[i]];
-      i = smallest;
-    }
-  };
-  const peek = (): ManualTimer | undefined => {
-    while (heap.length > 0 && cancelled.has(heap[0])) pop();
-    return heap[0];
-  };
+
   return {
     now: () => now,
     setTimeout(run, ms, repeats): Timer {
       const timer: ManualTimer = { due: now + Math.max(ms, 0), order: nextOrder++, run };
       if (!repeats) oneShotTimers.add(timer);
       else if (repeats === "scheduled") scheduledTimers.add(timer);
-      push(timer);
+      heap.add(timer);
       return timer;
     },
     clearTimeout(timer) {
       if (!timer) return;
-      cancelled.add(timer as ManualTimer);
+      heap.cancel(timer as ManualTimer);
       untrack(timer as ManualTimer);
     },
     advance(ms) {
       const until = now + Math.max(ms, 0);
-      for (let earliest = peek(); earliest && earliest.due <= until; earliest = peek()) {
-        pop();
-        untrack(earliest);
-        now = Math.max(now, earliest.due);
-        earliest.run();
+      for (let timer = takeDue(until); timer; timer = takeDue(until)) {
+        now = Math.max(now, timer.due);
+        timer.run();
       }
       now = until;
     },
     async leap(to, rest) {
       now = Math.max(now, to);
-      for (let earliest = peek(); earliest && earliest.due <= to; earliest = peek()) {
-        pop();
-        untrack(earliest);
-        earliest.run();
+      for (let timer = takeDue(to); timer; timer = takeDue(to)) {
+        timer.run();
         await rest();
       }
     },
-    next: () => peek()?.due,
+    next: () => heap.peek()?.due,
     get pending() {
       return oneShotTimers.size > 0;
     },

@@ -108,6 +108,13 @@ export const explainKind =
     return object ? explain(object) : NONE;
   };
 
+function objectForKey(kind: string, key: string): NamedObject {
+  const slash = key.indexOf("/");
+  return slash < 0 ? { kind, name: key } : { kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
+}
+
+const keyForObject = ({ namespace, name }: NamedObject): string => (namespace ? `${namespace}/${name}` : name);
+
 class ComponentNotes implements DecisionNotes {
   private readonly decisions = new Map<string, readonly ControllerDecision[]>();
 
@@ -124,25 +131,24 @@ class ComponentNotes implements DecisionNotes {
       if (previous) this.decisions.delete(key);
       return;
     }
+
     // Most reconciles record the same statements as last time, so there is nothing to update.
-    if (
-      previous?.length === statements.length &&
-      statements.every((statement, i) => isUnchanged(previous[i], statement))
-    )
-      return;
+    const isRepeat =
+      previous?.length === statements.length && statements.every((statement, i) => isUnchanged(previous[i], statement));
+    if (isRepeat) return;
+
     const now = this.clock.now();
-    const slash = key.indexOf("/");
-    const reconciledObject: NamedObject =
-      slash < 0
-        ? { kind: this.kind, name: key }
-        : { kind: this.kind, namespace: key.slice(0, slash), name: key.slice(slash + 1) };
+    const reconciledObject = objectForKey(this.kind, key);
     const decisions = statements.slice(0, MAX_STATEMENTS).map((statement): ControllerDecision => {
       const since = statement.since ?? previous?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
       // Use Object.assign, because with a spread, Node 20 would create a separate V8 hidden class for each decision.
       return Object.assign({}, statement, { by: this.by, of: reconciledObject, since });
     });
-    if (!previous && this.decisions.size >= this.maxKeys)
-      this.decisions.delete(this.decisions.keys().next().value as string);
+
+    if (!previous && this.decisions.size >= this.maxKeys) {
+      const [oldestKey] = this.decisions.keys();
+      this.decisions.delete(oldestKey);
+    }
     this.decisions.set(key, decisions);
   }
 
@@ -151,10 +157,7 @@ class ComponentNotes implements DecisionNotes {
   }
 
   *about(object: NamedObject): Iterable<ControllerDecision> {
-    const ownDecisions =
-      object.kind === this.kind
-        ? this.decisions.get(object.namespace ? `${object.namespace}/${object.name}` : object.name)
-        : undefined;
+    const ownDecisions = object.kind === this.kind ? this.decisions.get(keyForObject(object)) : undefined;
     if (ownDecisions) yield* ownDecisions;
     for (const decisions of this.decisions.values()) {
       if (decisions === ownDecisions) continue;

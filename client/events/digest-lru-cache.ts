@@ -23,14 +23,22 @@ interface DigestLruEntry<V> {
   readonly value: V;
 }
 
+/** The value of a link that points to no slot. */
 const NONE = -1;
-/**
- * Each slot has `LINKS_PER_SLOT` consecutive entries in `#links`, at these offsets:
- * - `NEXT_IN_BUCKET`: the next slot in the same hash bucket
- * - `OLDER`, `NEWER`: the slot's neighbours in the LRU list
- * - `BUCKET_HEAD`: the first slot of the hash bucket that has the same index as this slot
- */
-const [NEXT_IN_BUCKET, OLDER, NEWER, BUCKET_HEAD, LINKS_PER_SLOT] = [0, 1, 2, 3, 4];
+const INITIAL_SLOTS = 8;
+
+/** Each slot has this many consecutive entries in `#links`, at the offsets below. */
+const LINKS_PER_SLOT = 4;
+/** The next slot in the same hash bucket. */
+const NEXT_IN_BUCKET = 0;
+/** The slot's neighbours in the LRU list. */
+const OLDER = 1;
+const NEWER = 2;
+/** The first slot of the hash bucket that has the same index as this slot. */
+const BUCKET_HEAD = 3;
+
+/** Returns the index in `#links` of one of a slot's links. */
+const linkIndex = (slot: number, offset: number): number => slot * LINKS_PER_SLOT + offset;
 
 /**
  * An LRU cache stored in flat arrays. It takes a quarter of the memory of a Map, which matters because a cluster can
@@ -70,65 +78,75 @@ export class DigestLruCache<V> {
     this.#values[slot] = value;
   }
 
+  /** The number of slots that `#links` has room for, which is also the number of buckets. */
+  get #capacity(): number {
+    return this.#links.length / LINKS_PER_SLOT;
+  }
+
   /** Returns the index in `#links` of the head of a key's bucket. */
   #bucketHeadIndex(key: Digest): number {
-    return (key % (this.#links.length / LINKS_PER_SLOT)) * LINKS_PER_SLOT + BUCKET_HEAD;
+    return linkIndex(key % this.#capacity, BUCKET_HEAD);
   }
 
   #findSlot(key: Digest): number {
     if (this.#links.length === 0) return NONE;
     let slot = this.#links[this.#bucketHeadIndex(key)];
-    while (slot !== NONE && this.#keys[slot] !== key) slot = this.#links[slot * LINKS_PER_SLOT + NEXT_IN_BUCKET];
+    while (slot !== NONE && this.#keys[slot] !== key) slot = this.#links[linkIndex(slot, NEXT_IN_BUCKET)];
     return slot;
   }
 
   #addToBucket(slot: number): void {
     const bucket = this.#bucketHeadIndex(this.#keys[slot]);
-    this.#links[slot * LINKS_PER_SLOT + NEXT_IN_BUCKET] = this.#links[bucket];
+    this.#links[linkIndex(slot, NEXT_IN_BUCKET)] = this.#links[bucket];
     this.#links[bucket] = slot;
+  }
+
+  #removeFromBucket(slot: number): void {
+    // Find the link that points to the slot, and make it skip the slot.
+    let link = this.#bucketHeadIndex(this.#keys[slot]);
+    while (this.#links[link] !== slot) link = linkIndex(this.#links[link], NEXT_IN_BUCKET);
+    this.#links[link] = this.#links[linkIndex(slot, NEXT_IN_BUCKET)];
   }
 
   /** Returns a free slot, evicting the least recently used entry if needed. */
   #allocateSlot(): number {
     const size = this.#keys.length;
     if (size < this.limit) {
-      if (size * LINKS_PER_SLOT === this.#links.length) this.#grow();
+      if (size === this.#capacity) this.#grow();
       return size;
     }
     const slot = this.#oldest;
     this.#unlink(slot);
-    // Remove the evicted slot from its bucket's chain.
-    let link = this.#bucketHeadIndex(this.#keys[slot]);
-    while (this.#links[link] !== slot) link = this.#links[link] * LINKS_PER_SLOT + NEXT_IN_BUCKET;
-    this.#links[link] = this.#links[slot * LINKS_PER_SLOT + NEXT_IN_BUCKET];
+    this.#removeFromBucket(slot);
     return slot;
   }
 
+  /** Doubles the capacity. The LRU list is copied, and the buckets are rebuilt. */
   #grow(): void {
     const before = this.#links;
-    this.#links = new Int16Array(Math.max(8 * LINKS_PER_SLOT, before.length * 2)).fill(NONE);
+    this.#links = new Int16Array(Math.max(INITIAL_SLOTS, this.#capacity * 2) * LINKS_PER_SLOT).fill(NONE);
     for (let slot = 0; slot < this.#keys.length; slot++) {
-      for (const link of [OLDER, NEWER])
-        this.#links[slot * LINKS_PER_SLOT + link] = before[slot * LINKS_PER_SLOT + link];
+      this.#links[linkIndex(slot, OLDER)] = before[linkIndex(slot, OLDER)];
+      this.#links[linkIndex(slot, NEWER)] = before[linkIndex(slot, NEWER)];
       this.#addToBucket(slot);
     }
   }
 
   /** Removes a slot from the LRU list. */
   #unlink(slot: number): void {
-    const older = this.#links[slot * LINKS_PER_SLOT + OLDER];
-    const newer = this.#links[slot * LINKS_PER_SLOT + NEWER];
+    const older = this.#links[linkIndex(slot, OLDER)];
+    const newer = this.#links[linkIndex(slot, NEWER)];
     if (older === NONE) this.#oldest = newer;
-    else this.#links[older * LINKS_PER_SLOT + NEWER] = newer;
+    else this.#links[linkIndex(older, NEWER)] = newer;
     if (newer === NONE) this.#newest = older;
-    else this.#links[newer * LINKS_PER_SLOT + OLDER] = older;
+    else this.#links[linkIndex(newer, OLDER)] = older;
   }
 
   #linkAsNewest(slot: number): void {
-    this.#links[slot * LINKS_PER_SLOT + OLDER] = this.#newest;
-    this.#links[slot * LINKS_PER_SLOT + NEWER] = NONE;
+    this.#links[linkIndex(slot, OLDER)] = this.#newest;
+    this.#links[linkIndex(slot, NEWER)] = NONE;
     if (this.#newest === NONE) this.#oldest = slot;
-    else this.#links[this.#newest * LINKS_PER_SLOT + NEWER] = slot;
+    else this.#links[linkIndex(this.#newest, NEWER)] = slot;
     this.#newest = slot;
   }
 }

@@ -32,6 +32,9 @@ export interface AttachableVolume {
 const toAttachableVolume = (driver: string | undefined, handle: string): AttachableVolume | undefined =>
   driver === undefined ? undefined : { driver, handle, uniqueName: `kubernetes.io/csi/${driver}^${handle}` };
 
+const translateInTree = (plugin: string, handle: string): AttachableVolume | undefined =>
+  toAttachableVolume(migratedDriver(plugin), handle);
+
 /** Builds the CSI handle of a GCE disk, which includes the volume's zone or region. */
 function gceHandle(volume: PersistentVolume, disk: string): string {
   const labels = volume.metadata.labels ?? {};
@@ -43,27 +46,20 @@ function gceHandle(volume: PersistentVolume, disk: string): string {
 
 /** Returns a volume's CSI driver and handle, translating in-tree volumes. Returns undefined if it has no CSI driver. */
 export function translateToCsi(volume: PersistentVolume): AttachableVolume | undefined {
-  const { spec } = volume;
-  if (spec.csi) return toAttachableVolume(spec.csi.driver, spec.csi.volumeHandle);
-  // An EBS volume may be named with its zone, `aws://zone/id`.
-  if (spec.awsElasticBlockStore)
-    return toAttachableVolume(
-      migratedDriver("kubernetes.io/aws-ebs"),
-      spec.awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, ""),
-    );
-  if (spec.gcePersistentDisk)
-    return toAttachableVolume(migratedDriver("kubernetes.io/gce-pd"), gceHandle(volume, spec.gcePersistentDisk.pdName));
-  if (spec.azureDisk) return toAttachableVolume(migratedDriver("kubernetes.io/azure-disk"), spec.azureDisk.diskURI);
-  if (spec.azureFile)
-    return toAttachableVolume(
-      migratedDriver("kubernetes.io/azure-file"),
-      `#${spec.azureFile.secretName}#${spec.azureFile.shareName}#`,
-    );
-  if (spec.cinder) return toAttachableVolume(migratedDriver("kubernetes.io/cinder"), spec.cinder.volumeID);
-  if (spec.vsphereVolume)
-    return toAttachableVolume(migratedDriver("kubernetes.io/vsphere-volume"), spec.vsphereVolume.volumePath);
-  if (spec.portworxVolume)
-    return toAttachableVolume(migratedDriver("kubernetes.io/portworx-volume"), spec.portworxVolume.volumeID);
+  const { csi, awsElasticBlockStore, gcePersistentDisk, azureDisk, azureFile, cinder, vsphereVolume, portworxVolume } =
+    volume.spec;
+  if (csi) return toAttachableVolume(csi.driver, csi.volumeHandle);
+  if (awsElasticBlockStore) {
+    // An EBS volume may be named with its zone, `aws://zone/id`.
+    const id = awsElasticBlockStore.volumeID.replace(/^aws:\/\/.*\//, "");
+    return translateInTree("kubernetes.io/aws-ebs", id);
+  }
+  if (gcePersistentDisk) return translateInTree("kubernetes.io/gce-pd", gceHandle(volume, gcePersistentDisk.pdName));
+  if (azureDisk) return translateInTree("kubernetes.io/azure-disk", azureDisk.diskURI);
+  if (azureFile) return translateInTree("kubernetes.io/azure-file", `#${azureFile.secretName}#${azureFile.shareName}#`);
+  if (cinder) return translateInTree("kubernetes.io/cinder", cinder.volumeID);
+  if (vsphereVolume) return translateInTree("kubernetes.io/vsphere-volume", vsphereVolume.volumePath);
+  if (portworxVolume) return translateInTree("kubernetes.io/portworx-volume", portworxVolume.volumeID);
   return undefined;
 }
 
@@ -76,7 +72,9 @@ export function getAttachableVolume(
   driver: (name: string) => CSIDriver | undefined,
 ): AttachableVolume | undefined {
   const csiVolume = translateToCsi(volume);
-  return csiVolume && driver(csiVolume.driver)?.spec.attachRequired !== false ? csiVolume : undefined;
+  if (!csiVolume) return undefined;
+  const isAttachRequired = driver(csiVolume.driver)?.spec.attachRequired ?? true;
+  return isAttachRequired ? csiVolume : undefined;
 }
 
 /**

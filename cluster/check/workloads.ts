@@ -86,15 +86,22 @@ export function templateOf({ ref, object }: Subject): PodTemplateSpec | undefine
   return WORKLOADS.has(ref.kind) ? object.spec?.template : undefined;
 }
 
+const POD_SPEC_PATHS: ReadonlyMap<string, string> = new Map([
+  ["Pod", "spec"],
+  ["CronJob", "spec.jobTemplate.spec.template.spec"],
+]);
+
 /** Returns the path of a field of the pod spec in a pod or workload. */
 export function podSpecField({ kind }: NamedObject, field?: string): string {
-  const spec = kind === "Pod" ? "spec" : `${kind === "CronJob" ? "spec.jobTemplate." : ""}spec.template.spec`;
+  const spec = POD_SPEC_PATHS.get(kind) ?? "spec.template.spec";
   return field ? `${spec}.${field}` : spec;
 }
 
+/** Returns the path of a container within a pod spec, such as `initContainers[setup]`. */
 export function containerField(spec: PodSpec, container: string): string {
   const lists = ["initContainers", "ephemeralContainers"] as const;
-  return `${lists.find((list) => spec[list]?.some(({ name }) => name === container)) ?? "containers"}[${container}]`;
+  const containingList = lists.find((list) => spec[list]?.some(({ name }) => name === container)) ?? "containers";
+  return `${containingList}[${container}]`;
 }
 
 export const containerStatusesOf = ({ status }: Pod): ContainerStatus[] => [

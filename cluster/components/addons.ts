@@ -12,8 +12,8 @@ import { ADMIN_GROUP } from "../identity/admin.js";
 const RBAC = "rbac.authorization.k8s.io";
 const annotations = { [ADDON_ANNOTATION]: "true" };
 /**
- * Always simulate these pods' containers. An opaque container accepts connections on every port, and kube-proxy uses
- * the host network, so it would answer on every port of its node.
+ * Always simulate these pods' containers. A container whose program is not simulated accepts connections on every port.
+ * kube-proxy uses the host network, so it would then answer on every port of its node.
  */
 const podAnnotations = { ...annotations, "simulate.mockube.dev/containers": "simulated" };
 const nodeSelector = { "kubernetes.io/os": "linux" };

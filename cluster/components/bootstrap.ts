@@ -19,6 +19,8 @@ import { ADMIN_BINDING, addonObjects } from "./addons.js";
 import { METRICS_SERVER_OBJECTS } from "./metrics-server.js";
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
+/** The namespace argument for an object that has no namespace. */
+const CLUSTER_SCOPED = "";
 const v1Resource = (group: string, resource: string) => ({ group, version: "v1", resource });
 
 /** The settings that determine a new cluster's initial objects. */
@@ -51,72 +53,88 @@ interface BootstrapOptions {
   readonly now: number;
 }
 
+async function createIfMissing(
+  client: Client,
+  group: string,
+  resource: string,
+  namespace: string,
+  object: ApiObject,
+): Promise<void> {
+  const resources = client.resource(v1Resource(group, resource));
+  // Check first, because creating an existing Service fails on its allocated cluster IP, not with AlreadyExists.
+  try {
+    await resources.get(namespace, object.metadata.name as string);
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+    await resources.create(namespace, object);
+  }
+}
+
+const ensureNamespace = (client: Client, name: string): Promise<void> =>
+  createIfMissing(client, "", "namespaces", CLUSTER_SCOPED, { metadata: { name } });
+
+/**
+ * Starts to create the StorageClasses, CSI drivers, snapshot CRDs and nodes, except those that imported files replace.
+ */
+function createStorageAndNodes(client: Client, options: BootstrapOptions): Promise<void>[] {
+  const { environment } = options;
+  const createAll = (kind: string, group: string, resource: string, objects: readonly ApiObject[]): Promise<void>[] =>
+    objects
+      .filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""))
+      .map((object) => createIfMissing(client, group, resource, CLUSTER_SCOPED, object));
+  return [
+    ...createAll("StorageClass", "storage.k8s.io", "storageclasses", storageClassesFor(environment)),
+    ...createAll("CSIDriver", "storage.k8s.io", "csidrivers", csiDriversFor(environment)),
+    ...createAll(
+      "CustomResourceDefinition",
+      "apiextensions.k8s.io",
+      "customresourcedefinitions",
+      snapshotDefinitionsFor(environment),
+    ),
+    ...createAll("Node", "", "nodes", initialNodes(options)),
+  ];
+}
+
+/** Creates the DNS objects, and those of kubeadm's add-ons and the metrics API if they are enabled. */
+async function createDnsAndAddons(client: Client, options: BootstrapOptions): Promise<void> {
+  await ensureNamespace(client, "kube-system");
+  const addons = options.kubeadm ? addonObjects(options.kubeadm) : [];
+  const metricsObjects = options.metrics ? METRICS_SERVER_OBJECTS : [];
+  await Promise.all([
+    createIfMissing(client, "", "services", "kube-system", dnsService(options.clusterIPs)),
+    createIfMissing(client, "", "configmaps", "kube-system", dnsConfig(options.corefile)),
+    ...addons.map(({ group, resource, object }) => createIfMissing(client, group, resource, "kube-system", object)),
+    ...metricsObjects.map(({ group, resource, object }) =>
+      createIfMissing(client, group, resource, CLUSTER_SCOPED, object),
+    ),
+  ]);
+}
+
 /**
  * Creates the system namespaces and the `kubernetes` Service with its endpoints, as kube-apiserver does. A new cluster
  * also gets classes, CSI drivers, snapshot CRDs, nodes and the DNS objects. Existing objects are left unchanged.
  */
 export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
-  const createIfMissing = async (
-    group: string,
-    resource: string,
-    namespace: string,
-    object: ApiObject,
-  ): Promise<void> => {
-    const resources = client.resource(v1Resource(group, resource));
-    // get first: creating an existing Service fails on its allocated cluster IP, not with AlreadyExists
-    try {
-      await resources.get(namespace, object.metadata.name as string);
-    } catch (error) {
-      if (!isNotFound(error)) throw error;
-      await resources.create(namespace, object);
-    }
-  };
-  const withoutOverridden = <T extends { readonly metadata: { readonly name?: string } }>(
-    kind: string,
-    objects: readonly T[],
-  ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
   // The first start counts as complete once the `default` namespace exists. Create these objects before that namespace,
   // so that they are not left missing if the start is interrupted.
-  const firstStartWrites = options.isFirstStart
-    ? [
-        ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((storageClass) =>
-          createIfMissing("storage.k8s.io", "storageclasses", "", storageClass),
-        ),
-        ...withoutOverridden("CSIDriver", csiDriversFor(options.environment)).map((driver) =>
-          createIfMissing("storage.k8s.io", "csidrivers", "", driver),
-        ),
-        ...withoutOverridden("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((object) =>
-          createIfMissing("apiextensions.k8s.io", "customresourcedefinitions", "", object),
-        ),
-        ...withoutOverridden("Node", initialNodes(options)).map((node) => createIfMissing("", "nodes", "", node)),
-      ]
-    : [];
-  // the ServiceCIDR must exist before the first Service can get a cluster IP
+  const firstStartWrites = options.isFirstStart ? createStorageAndNodes(client, options) : [];
+  // The ServiceCIDR must exist before the first Service can get a cluster IP.
   await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...firstStartWrites]);
-  const ensureNamespace = (name: string): Promise<void> =>
-    createIfMissing("", "namespaces", "", { metadata: { name } });
-  if (options.isFirstStart && options.environment !== "none") {
-    await ensureNamespace("kube-system");
-    await Promise.all([
-      createIfMissing("", "services", "kube-system", dnsService(options.clusterIPs)),
-      createIfMissing("", "configmaps", "kube-system", dnsConfig(options.corefile)),
-      ...(options.kubeadm ? addonObjects(options.kubeadm) : []).map(({ group, resource, object }) =>
-        createIfMissing(group, resource, "kube-system", object),
-      ),
-      ...(options.metrics
-        ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => createIfMissing(group, resource, "", object))
-        : []),
-    ]);
-  }
-  await Promise.all(SYSTEM_NAMESPACES.map(ensureNamespace));
+  if (options.isFirstStart && options.environment !== "none") await createDnsAndAddons(client, options);
+
+  await Promise.all(SYSTEM_NAMESPACES.map((name) => ensureNamespace(client, name)));
   await Promise.all([
-    createIfMissing("", "services", "default", kubernetesService(options)),
+    createIfMissing(client, "", "services", "default", kubernetesService(options)),
     // This binding is recreated at every start if it is missing, because the administrator's permissions depend on it.
-    options.kubeadm && createIfMissing("rbac.authorization.k8s.io", "clusterrolebindings", "", ADMIN_BINDING),
+    options.kubeadm &&
+      createIfMissing(client, "rbac.authorization.k8s.io", "clusterrolebindings", CLUSTER_SCOPED, ADMIN_BINDING),
     reconcileApiEndpoints(client, options),
     publishClientCas(client, options.clientCa, options.ownCa, options.now),
     ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) =>
-      createIfMissing("scheduling.k8s.io", "priorityclasses", "", { metadata: { name }, ...content }),
+      createIfMissing(client, "scheduling.k8s.io", "priorityclasses", CLUSTER_SCOPED, {
+        metadata: { name },
+        ...content,
+      }),
     ),
   ]);
 }
@@ -196,6 +214,7 @@ export async function reconcileApiEndpoints(
       await resources.create("default", object);
     }
   };
+
   const port = { name: "https", port: apiPort, protocol: "TCP" };
   await upsert(ENDPOINTS, {
     metadata: {

@@ -78,6 +78,27 @@ export const apiServerControllers = (
   customResourceDefinitionController,
 ];
 
+/**
+ * Calls `listener` after the served kinds change. CRDs often arrive in batches, so changes are coalesced into one call
+ * in a microtask. Returns a function that unsubscribes, and also cancels a pending call.
+ */
+function subscribeCoalesced(kinds: KindCatalogue, listener: () => void): () => void {
+  let isScheduled = false;
+  const notify = (): void => {
+    if (!isScheduled) return;
+    isScheduled = false;
+    listener();
+  };
+  const unsubscribe = kinds.subscribe(() => {
+    if (!isScheduled) queueMicrotask(notify);
+    isScheduled = true;
+  });
+  return () => {
+    isScheduled = false;
+    unsubscribe();
+  };
+}
+
 /** Provides the resources that can be listed and deleted. Excludes virtual resources, such as reviews. */
 export function servedResources(kinds: KindCatalogue): ServedResources {
   let cachedKinds: readonly Kind[] = [];
@@ -91,25 +112,11 @@ export function servedResources(kinds: KindCatalogue): ServedResources {
         .map(({ group, version, resource, kind, namespaced }) => ({ group, version, resource, kind, namespaced }));
       return resources;
     },
-    serves: (apiVersion, kind) =>
-      kinds.findKind(groupOf(apiVersion), apiVersion.slice(apiVersion.indexOf("/") + 1), kind) !== undefined,
-    onChange(listener) {
-      let isScheduled = false;
-      const notify = (): void => {
-        if (!isScheduled) return;
-        isScheduled = false;
-        listener();
-      };
-      // CRDs often arrive in batches, so notifications are coalesced
-      const unsubscribe = kinds.subscribe(() => {
-        if (!isScheduled) queueMicrotask(notify);
-        isScheduled = true;
-      });
-      return () => {
-        isScheduled = false;
-        unsubscribe();
-      };
+    serves(apiVersion, kind) {
+      const version = apiVersion.slice(apiVersion.indexOf("/") + 1);
+      return kinds.findKind(groupOf(apiVersion), version, kind) !== undefined;
     },
+    onChange: (listener) => subscribeCoalesced(kinds, listener),
   };
 }
 

@@ -52,10 +52,12 @@ export function idleOrBusy(store: Store, revision: number, idle: Promise<void>):
   return Promise.race([idle, busy.promise]).finally(() => watcher.stop());
 }
 
+/** Decodes the stored objects of these resources, one for each step of the iterator. */
 function* preloadObjects({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {
   const shouldPreload = (kind: Kind): boolean => kind.schema.builtIn && resources.includes(kind.resource);
-  for (const kind of server.services.kinds.stored.filter(shouldPreload))
+  for (const kind of server.services.kinds.stored.filter(shouldPreload)) {
     for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
+  }
 }
 
 /**
@@ -72,9 +74,14 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     finished.fulfill();
   };
 
+  /** Performs the steps one at a time, by advancing their iterator. No step runs once the cluster is stopping. */
   function* untilStopped(steps: Iterable<unknown>): Iterable<void> {
     const iterator = steps[Symbol.iterator]();
-    while (!isStopped && !iterator.next().done) yield;
+    while (!isStopped) {
+      const { done } = iterator.next();
+      if (done) return;
+      yield;
+    }
   }
   const runInTimeSlices = (steps: Iterable<unknown>): Promise<void> => forEachYielding(untilStopped(steps), () => {});
 
@@ -88,11 +95,13 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
   async function run(plane: ControlPlane): Promise<void> {
     await runInTimeSlices(preloadObjects(plane, REQUIRED_RESOURCES));
     if (isStopped) return;
+
     const components = [...componentStartSteps(plane)];
     // Controllers that read every kind (`readsAll`) start last, after the others have handled new work.
     await startEach(components.filter(({ readsAll }) => !readsAll));
     acceptingWork.fulfill();
     if (isStopped) return;
+
     await new Promise<void>((resolve) => plane.context.activity.defer(resolve, MAX_DEFER_MS));
     await runInTimeSlices(preloadObjects(plane, PRELOADED_RESOURCES));
     await startEach(components.filter(({ readsAll }) => readsAll));

@@ -5,7 +5,7 @@ import { PODS, type Pod } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { DecisionJournal } from "../../client/component/journal.js";
 import type { ActivityTracker, Clock } from "../../client/component/types.js";
-import type { Datagrams } from "../../containers/container.js";
+import type { Containers, Datagrams } from "../../containers/container.js";
 import type { Programs } from "../../containers/own/types.js";
 import { createContainers } from "../../containers/runtime.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
@@ -137,6 +137,38 @@ const protectSharedLogs = (logs: ContainerLogs, isElsewhere: IsElsewhere): Conta
   },
 });
 
+/**
+ * Creates the check of whether a pod's programs may start. A pod waits for its tokens only if one of its programs does
+ * work on startup. Most programs are idle until a client connects.
+ */
+function createTokenCheck(
+  containers: Pick<Containers, "classifyCommand">,
+  hasTokens: NonNullable<SimulatedPodsOptions["hasTokens"]>,
+): (pod: Pod, wake: () => void) => boolean {
+  const runsImmediately = ({ image = "", command, args }: Container): boolean =>
+    containers.classifyCommand(resolveImage(image).full, command, args) === "acts";
+  return (pod, wake) => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake);
+}
+
+/** The registered callbacks that can replace the programs of containers. */
+class ProgramStandInRegistry {
+  private readonly finders = new Set<FindStandIn>();
+
+  /** Calls every callback, and returns the first replacement. */
+  readonly find: FindStandIn = (pod, container) =>
+    [...this.finders].map((finder) => finder(pod, container)).find(Boolean);
+
+  /** Returns a function that unregisters the callback. */
+  register(finder: FindStandIn): () => void {
+    this.finders.add(finder);
+    return () => void this.finders.delete(finder);
+  }
+}
+
+/**
+ * Creates the parts and connects them. They depend on each other in cycles, so some callbacks refer to `kubelet` and
+ * `nodeServers`, which are created further down.
+ */
 export function createSimulatedPods({
   clock,
   activity,
@@ -191,35 +223,23 @@ export function createSimulatedPods({
     createLogs({ folder: path.join(folder, "logs"), now: () => clock.now(), isFolderLost: options.isFolderLost }),
     isElsewhere,
   );
-  // A pod waits for its tokens only if one of its programs does work on startup. Most programs are idle until a client
-  // connects.
-  const runsImmediately = ({ image = "", command, args }: Container): boolean =>
-    containers.classifyCommand(resolveImage(image).full, command, args) === "acts";
-  const isPrepared =
-    hasTokens &&
-    ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake));
-  const renewsTokens = hasTokens !== undefined;
+
   const kubeletEnvironment = {
-    isPrepared,
-    renewsTokens,
+    isPrepared: hasTokens && createTokenCheck(containers, hasTokens),
+    renewsTokens: hasTokens !== undefined,
     folders: protectSharedFolders(createFolders(folder, containers.hostPath), isElsewhere),
     dns: { address: nameServer, domain: DEFAULT_COREFILE.domain },
     token,
   };
   const terminations = new TerminationCounts();
-  const standInFinders = new Set<FindStandIn>();
-  const standInFor: FindStandIn = (pod, container) =>
-    [...standInFinders].map((find) => find(pod, container)).find(Boolean);
-  const standIn = (find: FindStandIn): (() => void) => {
-    standInFinders.add(find);
-    return () => void standInFinders.delete(find);
-  };
+  const standIns = new ProgramStandInRegistry();
   const kubelet: Kubelet = createKubelet({
     ...options,
     clusterIPs,
     terminations,
-    inside: { containers, logs, place: kubeletEnvironment, standInFor },
+    inside: { containers, logs, place: kubeletEnvironment, standInFor: standIns.find },
   });
+
   const serving = createServing({
     inside: {
       ...kubelet.inside,
@@ -233,6 +253,7 @@ export function createSimulatedPods({
   const connect: StreamingRuntime["connect"] = (address, port) =>
     waitForQuiet().then(() => containers.dial(address, port, API_ADDRESS));
   const streamingRuntime: StreamingRuntime = { ...serving, connect };
+
   const nodeServers = createNodeServers(
     informers,
     { ...access, pods: streamingRuntime },
@@ -254,21 +275,21 @@ export function createSimulatedPods({
       },
     },
   );
-  const stop = (): void => {
-    network.stop();
-    logs.stop();
-  };
+
   return {
     kubelet,
     serving: streamingRuntime,
     server: nodeServers.forNode,
     bind: (onMessage) => containers.bind(API_ADDRESS, onMessage),
-    standIn,
+    standIn: (find) => standIns.register(find),
     forgetDisks: () => containers.forgetDisks(),
     flush() {
       containers.checkpoint();
       logs.flush();
     },
-    stop,
+    stop() {
+      network.stop();
+      logs.stop();
+    },
   };
 }

@@ -24,7 +24,7 @@ interface StartComponentsOptions {
   readonly start?: ((plane: ControlPlane) => void) | undefined;
 }
 
-/** Starts the controllers and the kubelets, then DNS at this port (0: any free port). */
+/** Starts the controllers and the kubelets, and then DNS. `dnsPort` is 0 for any free port, or false for no DNS. */
 export async function startComponentsAndDns(
   plane: ControlPlane,
   dnsPort: number | false,
@@ -43,9 +43,11 @@ export async function startComponentsAndDns(
     });
     shutdown.add(() => skipping.stop());
   }
+
   if (runsAnyController(config)) progress("Starting the controllers and the kubelets");
   shutdown.add(() => plane.componentShutdown?.unwind());
   start(plane);
+
   if (dnsPort === false) return;
   progress("Starting DNS");
   plane.dnsStarted = startClusterDns(plane, dnsPort, shutdown);
@@ -64,19 +66,22 @@ interface ComponentStartStep extends Pick<Controller, "readsAll"> {
 /** Yields one start step for each component. */
 export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentStartStep> {
   const { config, server, tokens, volumesDir, pods, context, faults } = plane;
-  const componentShutdown = createShutdownStack();
-  plane.componentShutdown = componentShutdown;
   const { ranges, runs, environment, credentials } = config;
   const { ca } = credentials.certificates;
   const credentialTime = certificateTime(context.clock);
+
+  const componentShutdown = createShutdownStack();
+  plane.componentShutdown = componentShutdown;
   const running: RunningController[] = [];
   componentShutdown.add(() => running.reverse().map((controller) => controller.stop()));
   const toStartStep = (component: Controller): ComponentStartStep => ({
     readsAll: component.readsAll,
     start: () => void running.push(component.start(context)),
   });
+
   yield* apiServerControllers(ranges, server.aggregator).map(toStartStep);
   if (!runsAnyController(config)) return;
+
   const { skipHistory } = plane.checkContext;
   if (pods) yield toStartStep(skipHistory);
   if (pods && config.options.placeholderSecrets) yield toStartStep(createPlaceholderSecretController(skipHistory));

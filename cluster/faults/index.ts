@@ -55,7 +55,9 @@ export interface ClusterFaults {
   list(): readonly FaultSummary[];
   /** Removes a fault. Returns false if the ID is unknown. */
   end(id: string): Promise<boolean>;
+  /** The faults of API requests. */
   readonly requests: RequestFaults;
+  /** The faults of DNS lookups. */
   readonly names: NameFaults;
   /** Adds the faults to the volume drivers. */
   drivers(inner: Drivers): Drivers;
@@ -73,25 +75,36 @@ async function setNodeStopped(client: Client, name: string, stopped: boolean): P
   });
 }
 
+/** Wraps a driver so that an operation fails if a fault matches its claim. The fault's effect is the error message. */
 function withClaimFaults(driver: VolumeDriver, faults: Faults<ClaimReference, string>): VolumeDriver {
-  const withFaults =
-    <Request, Result>(
-      operation: ClaimOperation,
-      call: (request: Request) => Promise<Result>,
-      claimOf: (request: Request) => { readonly namespace?: string; readonly name?: string } | undefined,
-    ) =>
-    async (request: Request): Promise<Result> => {
-      const { namespace = "", name = "" } = claimOf(request) ?? {};
-      const fault = faults.choose({ namespace, name, operation });
-      if (fault) throw new DriverError(operation === "provision" ? "ResourceExhausted" : "Internal", fault.effect);
-      return call.call(driver, request);
-    };
+  const throwIfFaulted = (
+    operation: ClaimOperation,
+    claim: { readonly namespace?: string; readonly name?: string } | undefined,
+  ): void => {
+    const { namespace = "", name = "" } = claim ?? {};
+    const fault = faults.choose({ namespace, name, operation });
+    if (fault) throw new DriverError(operation === "provision" ? "ResourceExhausted" : "Internal", fault.effect);
+  };
+
   const { provision, attach, expand } = driver;
   return {
     ...driver,
-    provision: withFaults("provision", provision, ({ claim }) => claim.metadata),
-    ...(attach && { attach: withFaults("attach", attach, ({ volume }) => volume.spec.claimRef) }),
-    ...(expand && { expand: withFaults("resize", expand, ({ volume }) => volume.spec.claimRef) }),
+    async provision(request) {
+      throwIfFaulted("provision", request.claim.metadata);
+      return provision.call(driver, request);
+    },
+    ...(attach && {
+      async attach(request) {
+        throwIfFaulted("attach", request.volume.spec.claimRef);
+        return attach.call(driver, request);
+      },
+    }),
+    ...(expand && {
+      async expand(request) {
+        throwIfFaulted("resize", request.volume.spec.claimRef);
+        return expand.call(driver, request);
+      },
+    }),
   };
 }
 
@@ -115,7 +128,8 @@ export function createFaults(
         return count.hits;
       },
       async end() {
-        if (activeFaults.delete(id)) await remove();
+        const wasActive = activeFaults.delete(id);
+        if (wasActive) await remove();
       },
       [Symbol.asyncDispose]: () => fault.end(),
     };
@@ -125,25 +139,26 @@ export function createFaults(
 
   const add = (rawOptions: FaultOptions | NodeFault): Fault | Promise<Fault> => {
     const options = withoutUnits(rawOptions);
-    const id = `fault-${++lastId}`;
+    lastId++;
+    const id = `fault-${lastId}`;
     if (options.node !== undefined) {
       checkOptionNames(options, ["node"]);
       if (typeof options.node !== "string") throw invalidFault("node must be the name of a node");
       const { node } = options;
-      return setNodeStopped(client(), node, true).then(() =>
-        register(options, id, { hits: 1 }, () => setNodeStopped(client(), node, false)),
-      );
+      const restartNode = (): Promise<void> => setNodeStopped(client(), node, false);
+      return setNodeStopped(client(), node, true).then(() => register(options, id, { hits: 1 }, restartNode));
     }
     if (options.dns !== undefined) {
-      const rule = nameRule(options, NAME_FAULTS);
-      return register(options, id, names.add(id, rule), () => names.remove(id));
+      const hitCount = names.add(id, nameRule(options, NAME_FAULTS));
+      return register(options, id, hitCount, () => names.remove(id));
     }
     if (options.claim !== undefined) {
-      const rule = claimRule(options);
-      return register(options, id, claims.add(id, rule), () => claims.remove(id));
+      const hitCount = claims.add(id, claimRule(options));
+      return register(options, id, hitCount, () => claims.remove(id));
     }
     checkFault(options, kinds);
-    return register(options, id, requests.add(id, options, revision()), () => requests.remove(id));
+    const hitCount = requests.add(id, options, revision());
+    return register(options, id, hitCount, () => requests.remove(id));
   };
 
   return {

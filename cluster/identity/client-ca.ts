@@ -17,6 +17,31 @@ const fileFingerprint = (file: string): string => {
 };
 
 /**
+ * Reads the cluster's CA, and treats it as always valid. It is renewed before it expires, and the cluster's clock can
+ * show any date.
+ */
+function readClusterCas(clusterCaPem: string): ClientCaBundle {
+  const { certificates, pem } = clusterCaPem ? readAuthorities(clusterCaPem) : { certificates: [], pem: "" };
+  return {
+    pem,
+    certificates: certificates.map((certificate) => ({
+      ...certificate,
+      notBefore: Number.NEGATIVE_INFINITY,
+      notAfter: Number.POSITIVE_INFINITY,
+    })),
+  };
+}
+
+function withCasFromFile(clusterCas: ClientCaBundle, file: string): ClientCaBundle {
+  try {
+    const fileCas = readAuthorities(decodeText(readFileSync(file)));
+    return { certificates: [...clusterCas.certificates, ...fileCas.certificates], pem: clusterCas.pem + fileCas.pem };
+  } catch (error) {
+    throw new Error(`${file} contains no client CA certificates: ${(error as Error).message}`);
+  }
+}
+
+/**
  * Provides the client CAs: the cluster's CA ("" if none) and the CAs in a file. The file is reloaded when it changes,
  * and a failed reload keeps the previous CAs. Throws if the first read fails. Source: apiserver
  * pkg/server/dynamiccertificates DynamicFileCAContent.
@@ -27,27 +52,11 @@ export function createClientCaProvider(
   onError: (error: Error) => void,
   now = Date.now,
 ): () => ClientCaBundle {
-  const { certificates, pem } = clusterCaPem ? readAuthorities(clusterCaPem) : { certificates: [], pem: "" };
-  // treat the cluster's CA as always valid: it is renewed before it expires, and the cluster's clock can show any date
-  const clusterCas = {
-    pem,
-    certificates: certificates.map((certificate) => ({
-      ...certificate,
-      notBefore: Number.NEGATIVE_INFINITY,
-      notAfter: Number.POSITIVE_INFINITY,
-    })),
-  };
+  const clusterCas = readClusterCas(clusterCaPem);
   if (file === undefined) return () => clusterCas;
-  const loadBundle = (): ClientCaBundle => {
-    try {
-      const fileCas = readAuthorities(decodeText(readFileSync(file)));
-      return { certificates: [...clusterCas.certificates, ...fileCas.certificates], pem: clusterCas.pem + fileCas.pem };
-    } catch (error) {
-      throw new Error(`${file} contains no client CA certificates: ${(error as Error).message}`);
-    }
-  };
+
   let fingerprint = fileFingerprint(file);
-  let current = loadBundle();
+  let current = withCasFromFile(clusterCas, file);
   let lastCheckedAt = now();
   return () => {
     if (Math.abs(now() - lastCheckedAt) < POLL_INTERVAL_MS) return current;
@@ -56,7 +65,7 @@ export function createClientCaProvider(
     if (newFingerprint === fingerprint) return current;
     fingerprint = newFingerprint;
     try {
-      current = loadBundle();
+      current = withCasFromFile(clusterCas, file);
     } catch (error) {
       onError(error as Error);
     }
@@ -81,6 +90,12 @@ const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
   "requestheader-username-headers": '["X-Remote-User"]',
 });
 
+/** Joins PEM bundles, without duplicates and without expired or invalid certificates. */
+function mergeBundles(bundles: readonly string[], now: number): string {
+  const blocks = bundles.flatMap((text) => pemBlocks(Buffer.from(text).toString("base64")));
+  return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
+}
+
 /**
  * Publishes the client CAs for extension API servers. Previously published CAs are kept until they expire.
  * `frontProxyCa` is "" if there is none, and `now` is in epoch milliseconds. Source:
@@ -88,26 +103,23 @@ const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
  */
 export async function publishClientCas(client: Client, pem: string, frontProxyCa: string, now: number): Promise<void> {
   const maps = client.resource(CONFIG_MAPS);
-  const combineBundles = (before = ""): string => {
-    const blocks = [before, pem].flatMap((text) => pemBlocks(Buffer.from(text).toString("base64")));
-    return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
-  };
   const requestHeaderData = frontProxyCa === "" ? {} : requestHeaders(frontProxyCa);
   const withClientCa = (map: ConfigMap): ConfigMap | undefined => {
     const desired: Readonly<Record<string, string>> = {
-      "client-ca-file": combineBundles(map.data?.["client-ca-file"]),
+      "client-ca-file": mergeBundles([map.data?.["client-ca-file"] ?? "", pem], now),
       ...requestHeaderData,
     };
     const isSame = Object.entries(desired).every(([name, text]) => map.data?.[name] === text);
     return isSame ? undefined : { ...map, data: { ...map.data, ...desired } };
   };
+
   try {
     await maps.modify("kube-system", AUTHENTICATION_CONFIG_MAP, withClientCa);
   } catch (error) {
     if (!isNotFound(error)) throw error;
     await maps.create("kube-system", {
       metadata: { name: AUTHENTICATION_CONFIG_MAP, namespace: "kube-system" },
-      data: { "client-ca-file": combineBundles(), ...requestHeaderData },
+      data: { "client-ca-file": mergeBundles([pem], now), ...requestHeaderData },
     });
   }
 }

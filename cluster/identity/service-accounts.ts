@@ -56,6 +56,22 @@ async function readKeyFile<T>(file: string, description: string, parse: (text: s
   }
 }
 
+/** Creates the getters for the keys. Without a provided signing key, `clusterKey` is parsed on first use. */
+function lazyTokenKeys(
+  clusterKey: string,
+  providedSigningKey: ReturnType<typeof signingKey> | undefined,
+  verificationKeys: readonly PublicKey[],
+): TokenSettings["keys"] {
+  let cachedKey = providedSigningKey;
+  const signing = () => (cachedKey ??= signingKey(clusterKey));
+  // If the user gave both a signing key and verification keys, only those verification keys are accepted.
+  if (providedSigningKey && verificationKeys.length > 0) return { signing, public: () => verificationKeys };
+
+  // Otherwise the signing key's public key is accepted too.
+  let allPublicKeys: readonly PublicKey[] | undefined;
+  return { signing, public: () => (allPublicKeys ??= [signing(), ...verificationKeys]) };
+}
+
 /** Builds the settings for issuing and verifying tokens. `clusterKey` is in PEM and is parsed lazily. */
 export async function tokenSettings(options: ServiceAccountOptions, clusterKey: string): Promise<TokenSettings> {
   const {
@@ -68,18 +84,11 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
   const issuers: TokenSettings["issuers"] = [first, ...otherIssuers];
   checkIssuers(issuers);
   if (jwksUri !== undefined) checkJwksUri(jwksUri);
+
   const providedSigningKey =
     signingKeyFile === undefined ? undefined : await readKeyFile(signingKeyFile, "private", signingKey);
-  const verificationKeys = (
-    await Promise.all(verificationKeyFiles.map((name) => readKeyFile(name, "public", publicKeys)))
-  ).flat();
-  let cachedKey = providedSigningKey;
-  const signing = () => (cachedKey ??= signingKey(clusterKey));
-  // If the user gave both a signing key and verification keys, only those verification keys are accepted. Otherwise the
-  // signing key's public key is accepted too, and is added on first use.
-  let allPublicKeys: readonly PublicKey[] | undefined =
-    providedSigningKey && verificationKeys.length > 0 ? verificationKeys : undefined;
-  const keys: TokenSettings["keys"] = { signing, public: () => (allPublicKeys ??= [signing(), ...verificationKeys]) };
+  const keysPerFile = await Promise.all(verificationKeyFiles.map((name) => readKeyFile(name, "public", publicKeys)));
+  const keys = lazyTokenKeys(clusterKey, providedSigningKey, keysPerFile.flat());
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };
 }
 

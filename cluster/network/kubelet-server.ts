@@ -52,6 +52,7 @@ export function createKubeletServer(
   { pods, authenticator, authorizer, secure }: KubeletServerOptions,
 ): KubeletServer {
   const trustedConnections = new WeakSet<object>();
+  /** A function for each open stream, which closes it. */
   const open = new Set<() => void>();
 
   /**
@@ -62,10 +63,12 @@ export function createKubeletServer(
     request: IncomingMessage,
     firstSegment: string,
     nodeName: string,
-  ): Promise<readonly [status: number, text: string] | undefined> => {
+  ): Promise<{ readonly status: number; readonly text: string } | undefined> => {
     if (trustedConnections.has(request.socket)) return undefined;
     const user = await authenticator.request(request);
-    if (!user || user === ANONYMOUS) return [401, "Unauthorized"];
+    if (!user || user === ANONYMOUS) return { status: 401, text: "Unauthorized" };
+
+    // Permission for any one of the subresources is enough.
     const needed = requiredAccess(request.method ?? "", firstSegment);
     for (const subresource of needed.subresources) {
       const { allowed } = await authorizer.authorize({
@@ -79,20 +82,23 @@ export function createKubeletServer(
       });
       if (allowed) return undefined;
     }
-    return [403, forbidden(user.name, needed)];
+    return { status: 403, text: forbidden(user.name, needed) };
   };
 
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const kubeletHost = host();
     if (!kubeletHost) return void request.socket.destroy();
+
     const reply = createStreamReply(response);
     const { segments: pathSegments, query } = parsePath(request);
-    const denial = await checkAccess(request, pathSegments[0] ?? "", kubeletHost.node.metadata.name ?? "");
+    const [firstSegment = ""] = pathSegments;
+    const denial = await checkAccess(request, firstSegment, kubeletHost.node.metadata.name ?? "");
     if (denial) {
-      const [status, text] = denial;
-      return void reply.code(status).header("content-type", "text/plain; charset=utf-8").send(text);
+      reply.code(denial.status).header("content-type", "text/plain; charset=utf-8").send(denial.text);
+      return;
     }
-    if (!isStreamEndpoint(pathSegments[0] ?? "")) return answerNode(kubeletHost, request, response);
+    if (!isStreamEndpoint(firstSegment)) return answerNode(kubeletHost, request, response);
+
     const findPod = (namespace: string, name: string): Pod | undefined =>
       kubeletHost.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
     await serveStreamEndpoint(

@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Node, SERVICES } from "../../client/api.js";
-import type { Informers } from "../../client/client.js";
+import type { Informer, Informers } from "../../client/client.js";
 import type { Datagrams } from "../../containers/container.js";
 import { internalAddress } from "../../kubelet/addresses.js";
 import type { StreamingRuntime } from "../../server/streams/pods.js";
@@ -31,14 +31,45 @@ interface PublishedPort {
 }
 
 /** Indexes a Service's node ports by protocol and number, because TCP and UDP can share a number. */
-const nodePortsByKey = (service: Service | undefined): ReadonlyMap<string, PublishedPort> =>
-  new Map(
-    (service?.spec?.ports ?? []).flatMap(({ nodePort, protocol = "TCP" }) =>
-      nodePort && (protocol === "TCP" || protocol === "UDP")
-        ? [[`${protocol} ${nodePort}`, { protocol, nodePort }]]
-        : [],
-    ),
-  );
+function nodePortsByKey(service: Service | undefined): ReadonlyMap<string, PublishedPort> {
+  const ports = new Map<string, PublishedPort>();
+  for (const { nodePort, protocol = "TCP" } of service?.spec?.ports ?? []) {
+    if (nodePort && (protocol === "TCP" || protocol === "UDP"))
+      ports.set(`${protocol} ${nodePort}`, { protocol, nodePort });
+  }
+  return ports;
+}
+
+/**
+ * Tries the node port on each node until one accepts. With externalTrafficPolicy Local, some nodes refuse the
+ * connection.
+ */
+async function dialNodePort(nodes: Informer<Node>, connect: PublishOptions["connect"], port: number): Promise<Duplex> {
+  let lastError: unknown = new Error("there is no node");
+  for (const node of nodes.list()) {
+    try {
+      return await connect(internalAddress(node) ?? "", port);
+    } catch (error) {
+      lastError = error;
+    }
+  }
+  throw lastError;
+}
+
+/**
+ * Picks the destination for datagrams sent to a UDP node port, which is normally the first node. With
+ * externalTrafficPolicy Local, that node might drop them, so the Service's cluster IP is used instead.
+ */
+function udpTarget(
+  nodes: Informer<Node>,
+  service: Service | undefined,
+  nodePort: number,
+): { address: string; port: number } {
+  const { externalTrafficPolicy, clusterIP = "", ports = [] } = service?.spec ?? {};
+  if (externalTrafficPolicy !== "Local") return { address: internalAddress(nodes.list()[0]) ?? "", port: nodePort };
+  const servicePort = ports.find((port) => port.nodePort === nodePort && port.protocol === "UDP");
+  return { address: clusterIP, port: servicePort?.port ?? 0 };
+}
 
 interface NodePortPublisher {
   /** Resolves when the ports of all current services are open. */
@@ -51,47 +82,26 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
   const services = informers.informer<Service>(SERVICES);
   const listeners = new Map<string, Promise<ListeningPort | undefined>>();
 
-  /**
-   * Tries the node port on each node until one accepts. With externalTrafficPolicy Local, some nodes refuse the
-   * connection.
-   */
-  const dialNodePort = async (port: number): Promise<Duplex> => {
-    let lastError: unknown = new Error("there is no node");
-    for (const node of nodes.list())
-      try {
-        return await connect(internalAddress(node) ?? "", port);
-      } catch (error) {
-        lastError = error;
-      }
-    throw lastError;
-  };
   const onConnection = async (socket: Socket, port: number): Promise<void> => {
     try {
-      const clusterConnection = await dialNodePort(port);
+      const clusterConnection = await dialNodePort(nodes, connect, port);
       if (socket.destroyed) clusterConnection.destroy();
       else pipeBothWays(socket, clusterConnection);
     } catch {
       socket.resetAndDestroy();
     }
   };
-  /**
-   * Picks the destination for datagrams sent to a UDP node port, which is normally the first node. With
-   * externalTrafficPolicy Local, that node might drop them, so the Service's cluster IP is used instead.
-   */
-  const udpTarget = (service: Service | undefined, nodePort: number): readonly [address: string, port: number] => {
-    const { externalTrafficPolicy, clusterIP = "", ports = [] } = service?.spec ?? {};
-    if (externalTrafficPolicy !== "Local") return [internalAddress(nodes.list()[0]) ?? "", nodePort];
-    return [clusterIP, ports.find((port) => port.nodePort === nodePort && port.protocol === "UDP")?.port ?? 0];
-  };
+
   const createUdpFlow = (
     { metadata: { namespace = "", name = "" } }: Service,
     nodePort: number,
     reply: (message: Uint8Array) => void,
   ): DatagramFlow => {
     const clusterSocket = bind(reply);
-    const target = udpTarget(services.get(namespace, name), nodePort);
-    return { send: (message) => clusterSocket.send(message, ...target), close: () => clusterSocket.close() };
+    const { address, port } = udpTarget(nodes, services.get(namespace, name), nodePort);
+    return { send: (message) => clusterSocket.send(message, address, port), close: () => clusterSocket.close() };
   };
+
   const openPort = (service: Service, key: string, { protocol, nodePort }: PublishedPort): void => {
     if (listeners.has(key)) return;
     const { namespace, name } = service.metadata;
@@ -105,15 +115,21 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
         : listenTcp(LOOPBACK, nodePort, (socket) => onConnection(socket, nodePort));
     listeners.set(key, opening.catch(warnListenFailed));
   };
+
   const closePort = (key: string): void => {
     void listeners.get(key)?.then((listener) => listener?.close());
     listeners.delete(key);
   };
+
   const syncPorts = (service: Service | undefined, old: Service | undefined): void => {
     const desired = nodePortsByKey(service);
-    for (const key of nodePortsByKey(old).keys()) if (!desired.has(key)) closePort(key);
-    for (const [key, port] of desired) openPort(service as Service, key, port);
+    for (const key of nodePortsByKey(old).keys()) {
+      if (!desired.has(key)) closePort(key);
+    }
+    if (!service) return;
+    for (const [key, port] of desired) openPort(service, key, port);
   };
+
   const removeHandler = services.handle({
     add: (service) => syncPorts(service, undefined),
     update: (service, old) => syncPorts(service, old),

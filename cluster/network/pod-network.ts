@@ -47,6 +47,14 @@ interface ClusterNetwork {
   stop(): void;
 }
 
+interface PodNetworkComponents {
+  readonly proxy: ServiceProxy;
+  readonly policies: Policies;
+  readonly servers: ReturnType<typeof serveProxyPorts>;
+}
+
+const LENGTH_PREFIX_BYTES = 2;
+
 /** Serves DNS over TCP, where each message has a two-byte length prefix. Source: RFC 1035, 4.2.2. */
 export function serveDnsOverTcp(connection: Duplex, queryDns: NetworkOptions["queryDns"]): void {
   let buffered = Buffer.alloc(0);
@@ -54,13 +62,15 @@ export function serveDnsOverTcp(connection: Duplex, queryDns: NetworkOptions["qu
   connection.on("end", () => connection.end());
   connection.on("data", async (bytes: Buffer) => {
     buffered = Buffer.concat([buffered, bytes]);
-    while (buffered.length >= 2 && buffered.length >= 2 + buffered.readUInt16BE()) {
-      const end = 2 + buffered.readUInt16BE();
-      const message = buffered.subarray(2, end);
+    while (buffered.length >= LENGTH_PREFIX_BYTES) {
+      const end = LENGTH_PREFIX_BYTES + buffered.readUInt16BE();
+      if (buffered.length < end) break;
+      const message = buffered.subarray(LENGTH_PREFIX_BYTES, end);
       buffered = buffered.subarray(end);
+
       const response = await queryDns(message);
       if (!response || connection.writableEnded) continue;
-      const length = Buffer.alloc(2);
+      const length = Buffer.alloc(LENGTH_PREFIX_BYTES);
       length.writeUInt16BE(response.length);
       connection.write(Buffer.concat([length, response]));
     }
@@ -70,6 +80,9 @@ export function serveDnsOverTcp(connection: Duplex, queryDns: NetworkOptions["qu
 const isDnsAddress = (address: string, port: number): boolean =>
   address === NAME_SERVER.address && port === NAME_SERVER.port;
 
+const listensAt = (listener: InProcessListener, address: string, port: number): boolean =>
+  port === listener.port && (listener.addresses?.() ?? [API_ADDRESS]).includes(address);
+
 export function createNetwork({
   informers,
   dnsAddress,
@@ -78,15 +91,9 @@ export function createNetwork({
   podAtAddress,
   ...rest
 }: NetworkOptions): ClusterNetwork {
-  let components:
-    | {
-        readonly proxy: ServiceProxy;
-        readonly policies: Policies;
-        readonly servers: ReturnType<typeof serveProxyPorts>;
-      }
-    | undefined;
+  let components: PodNetworkComponents | undefined;
   /** Creates the network components on first use, because many clusters never need them. */
-  const getComponents = () => {
+  const getComponents = (): PodNetworkComponents => {
     if (components) return components;
     const addresses: Addresses = createAddresses(informers(), podAtAddress);
     const shared = { ...rest, informers: informers(), addresses };
@@ -108,20 +115,20 @@ export function createNetwork({
         getComponents().policies.allows(from, NAME_SERVER, "UDP") ? queryDns(message) : undefined,
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
+        const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;
+        if (!isClusterDns) return route;
+
         // Route the cluster DNS address to the built-in DNS server, unless the user has put their own pods behind the
         // DNS Service.
-        const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;
-        const hasSimulatedEndpoint =
-          isClusterDns && typeof route === "object" && route.places.some(({ address }) => isUserPod(address));
-        return isClusterDns && !hasSimulatedEndpoint ? { places: [NAME_SERVER] } : route;
+        const hasUserEndpoint = typeof route === "object" && route.places.some(({ address }) => isUserPod(address));
+        return hasUserEndpoint ? route : { places: [NAME_SERVER] };
       },
       answers: ({ address, port }) => (isDnsAddress(address, port) ? queryDns : undefined),
       lets: (...args) => getComponents().policies.allows(...args),
       host(address, port, from) {
         if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, queryDns);
         const apiListener = api();
-        if (apiListener && port === apiListener.port && (apiListener.addresses?.() ?? [API_ADDRESS]).includes(address))
-          return (connection) => apiListener.accept(connection);
+        if (apiListener && listensAt(apiListener, address, port)) return (connection) => apiListener.accept(connection);
         return isProxyPort(port) ? getComponents().servers(address, port, from) : undefined;
       },
     },

@@ -78,6 +78,15 @@ const CANONICAL_NAMES = new Map(
  */
 export type ControllerFilter = (component: string) => boolean;
 
+/** Throws for an unknown name. */
+function canonicalName(nameOrAlias: string): string {
+  const name = CANONICAL_NAMES.get(nameOrAlias);
+  if (name !== undefined) return name;
+  throw new Error(
+    `"${nameOrAlias}" is not in the list of known controllers: all, gc, namespace, ${Object.keys(KNOWN_CONTROLLERS).join(", ")}`,
+  );
+}
+
 /**
  * Selects the components to run. A list uses kube-controller-manager's syntax: `*` (or `all`) enables all, and `-NAME`
  * disables one. Throws for an unknown name.
@@ -88,17 +97,11 @@ export function createControllerFilter(selection: boolean | readonly string[]): 
   const disabled = new Set<string>();
   let includesAll = false;
   for (const text of selection) {
-    if (text === "*" || text === "all") {
-      includesAll = true;
-      continue;
-    }
-    const name = CANONICAL_NAMES.get(text.replace(/^-/, ""));
-    if (name === undefined)
-      throw new Error(
-        `"${text.replace(/^-/, "")}" is not in the list of known controllers: all, gc, namespace, ${Object.keys(KNOWN_CONTROLLERS).join(", ")}`,
-      );
-    (text.startsWith("-") ? disabled : enabled).add(name);
+    if (text === "*" || text === "all") includesAll = true;
+    else if (text.startsWith("-")) disabled.add(canonicalName(text.slice(1)));
+    else enabled.add(canonicalName(text));
   }
+
   // If the list has both `NAME` and `-NAME`, the controller is enabled. Source: IsControllerEnabled
   const selectedNames = Object.keys(KNOWN_CONTROLLERS).filter(
     (name) => enabled.has(name) || (includesAll && !disabled.has(name)),

@@ -22,20 +22,19 @@ const hasSameContent = (a: VolumeFile, b: VolumeFile): boolean =>
 function needsRewrite(old: readonly VolumeFile[], current: readonly VolumeFile[]): boolean {
   if (old === current) return false;
   const oldByPath = new Map(old.map((volumeFile) => [volumeFile.path, volumeFile]));
-  return (
-    oldByPath.size !== current.length ||
-    current.some(
-      (volumeFile) =>
-        !oldByPath.has(volumeFile.path) || !hasSameContent(volumeFile, oldByPath.get(volumeFile.path) as VolumeFile),
-    )
-  );
+  if (oldByPath.size !== current.length) return true;
+  return current.some((volumeFile) => {
+    const oldFile = oldByPath.get(volumeFile.path);
+    return !oldFile || !hasSameContent(volumeFile, oldFile);
+  });
 }
 
 /** Names the timestamped folder, such as `..2026_01_02_03_04_05.1234567890`. */
 function folderName(now: number, version: number): string {
   const time = new Date(now).toISOString().slice(0, 19).replace(/[-T:]/g, "_");
   // Multiplicative hashing makes the suffix look random.
-  return `..${time}.${(Math.imul(version, 0x9e3779b1) ^ (now % 1000)) >>> 0}`;
+  const suffix = (Math.imul(version, 0x9e3779b1) ^ (now % 1000)) >>> 0;
+  return `..${time}.${suffix}`;
 }
 
 interface VolumeOwnership {
@@ -43,32 +42,35 @@ interface VolumeOwnership {
   readonly hasFsGroup: boolean;
 }
 
+/** Adds the permission bits that the pod's fsGroup requires, if the pod has one. */
+function effectiveMode(mode: number, kind: "file" | "folder", { hasFsGroup }: VolumeOwnership): number {
+  const isReadOnly = true;
+  return hasFsGroup ? fsGroupMode(mode, kind === "folder", isReadOnly) : mode;
+}
+
 /** Converts a flat list of files into nested folders. */
 function buildFolderTree(files: readonly VolumeFile[], ownership: VolumeOwnership): FolderEntry {
-  const { gid, hasFsGroup } = ownership;
+  const { gid } = ownership;
   const entries = new Map<string, LayerEntry>();
   const filesBySubfolder = new Map<string, VolumeFile[]>();
   for (const volumeFile of files) {
     const [name, ...rest] = volumeFile.path.split("/").filter((segment) => segment !== "" && segment !== ".");
-    if (rest.length > 0)
-      filesBySubfolder.set(name, [...(filesBySubfolder.get(name) ?? []), { ...volumeFile, path: rest.join("/") }]);
-    else
-      entries.set(
-        name,
-        file(volumeFile.content, {
-          mode: hasFsGroup ? fsGroupMode(volumeFile.mode, false, true) : volumeFile.mode,
-          uid: volumeFile.uid,
-          gid,
-        }),
-      );
+    if (rest.length > 0) {
+      const siblings = filesBySubfolder.get(name) ?? [];
+      filesBySubfolder.set(name, [...siblings, { ...volumeFile, path: rest.join("/") }]);
+    } else {
+      const mode = effectiveMode(volumeFile.mode, "file", ownership);
+      entries.set(name, file(volumeFile.content, { mode, uid: volumeFile.uid, gid }));
+    }
   }
+
   for (const [name, children] of filesBySubfolder) entries.set(name, buildFolderTree(children, ownership));
-  return folder(Object.fromEntries(entries), { mode: hasFsGroup ? fsGroupMode(0o755, true, true) : 0o755, gid });
+  return folder(Object.fromEntries(entries), { mode: effectiveMode(0o755, "folder", ownership), gid });
 }
 
 function buildLayer(
   files: readonly VolumeFile[],
-  name: string,
+  dataFolderName: string,
   { group, isInMemory }: FilesSource,
   nestedMountPaths: readonly string[],
 ): FolderEntry {
@@ -78,15 +80,11 @@ function buildLayer(
     topLevelName,
     link(`..data/${topLevelName}`),
   ]);
-  const entries = Object.fromEntries([...links, [name, data], ["..data", link(name)]]);
+  const entries = Object.fromEntries([...links, [dataFolderName, data], ["..data", link(dataFolderName)]]);
+
   const mountPoints = nestedMountPaths.reduce((all, path) => mergeFolders(all, nested(path)), folder({}));
-  return mergeFolders(
-    mountPoints,
-    folder(entries, {
-      mode: (isInMemory ? DEFAULT_TMPFS_MODE : 0o777) | (ownership.hasFsGroup ? SETGID : 0),
-      gid: ownership.gid,
-    }),
-  );
+  const mode = (isInMemory ? DEFAULT_TMPFS_MODE : 0o777) | (ownership.hasFsGroup ? SETGID : 0);
+  return mergeFolders(mountPoints, folder(entries, { mode, gid: ownership.gid }));
 }
 
 /**
@@ -104,12 +102,11 @@ export function projectedVolume(
   let volume: ContainerVolume;
   const refresh = (): ContainerVolume => {
     const next = source.files();
-    if (!files || needsRewrite(files, next))
-      volume = memoryVolume({
-        layer: buildLayer(next, folderName(now(), ++version), source, nestedMountPaths),
-        size: CAPACITY_BYTES,
-        now,
-      });
+    if (!files || needsRewrite(files, next)) {
+      version++;
+      const layer = buildLayer(next, folderName(now(), version), source, nestedMountPaths);
+      volume = memoryVolume({ layer, size: CAPACITY_BYTES, now });
+    }
     files = next;
     return volume;
   };

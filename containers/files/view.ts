@@ -25,6 +25,7 @@ const SETGID = 0o2000;
 const STICKY = 0o1000;
 const MODE_BITS_WITHOUT_SET_IDS = ALL_MODE_BITS & ~(SETUID | SETGID);
 
+/** Removes trailing slashes, unless the path consists only of slashes. */
 const stripTrailingSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
 const hasDirectorySuffix = (path: string): boolean => path.endsWith("/");
 
@@ -37,7 +38,9 @@ const describeAccess = (path: string, { path: mountPath, config }: MountedNode["
 /** One process's view of a file tree. Errors are checked in the same order as on Linux. */
 export class FileTreeView implements ProcessFiles {
   umask = 0o022;
+  /** The process that `/proc/self` points to. */
   pid = 0;
+  /** The owner of the files that the process creates. Defaults to `user`. */
   newFileOwner: FileOwner | undefined;
   /** Is notified of the files that the process opens, removes or fails to find. */
   observer: FileObserver | undefined;
@@ -48,9 +51,11 @@ export class FileTreeView implements ProcessFiles {
   constructor(
     private readonly tree: FileTree,
     readonly user: ProcessUser,
+    /** The working directory. */
     public folder = "/",
   ) {}
 
+  /** Changes the working directory. */
   enter(path: string): void {
     const place = this.resolveFolder(path);
     if (!hasPermission(this.user, place, "execute")) throw new SystemError("EACCES");
@@ -63,9 +68,8 @@ export class FileTreeView implements ProcessFiles {
 
   may(path: string, access: "read" | "write" | "execute"): boolean {
     const place = this.tryFind(path);
-    return (
-      place !== undefined && hasPermission(this.user, place, access) && !(access === "write" && place.mount.readOnly)
-    );
+    if (!place || !hasPermission(this.user, place, access)) return false;
+    return access !== "write" || !place.mount.readOnly;
   }
 
   stat(path: string): Stat {
@@ -73,7 +77,7 @@ export class FileTreeView implements ProcessFiles {
   }
 
   lstat(path: string): Stat {
-    return this.find(path, false).node.stat();
+    return this.findWithoutFollowing(path).node.stat();
   }
 
   names(path: string): readonly string[] {
@@ -84,11 +88,12 @@ export class FileTreeView implements ProcessFiles {
   }
 
   readLink(path: string): string {
-    const { node } = this.find(path, false);
+    const { node } = this.findWithoutFollowing(path);
     if (node.kind !== "link") throw new SystemError("EINVAL");
     return readLinkTarget(node, this.credentials);
   }
 
+  /** Resolves the symbolic links in a path. */
   real(path: string): string {
     return this.find(path).path;
   }
@@ -98,16 +103,15 @@ export class FileTreeView implements ProcessFiles {
     const { node, mount, isNew } = flags.create ? this.findOrCreate(path, flags) : { ...this.find(path), isNew: false };
     if (node.kind !== "file") throw new SystemError("EISDIR");
     if (!isNew) {
-      if (
-        (flags.read && !hasPermission(this.user, { node }, "read")) ||
-        (flags.write && !hasPermission(this.user, { node }, "write"))
-      )
-        throw new SystemError("EACCES");
+      if (flags.read && !hasPermission(this.user, { node }, "read")) throw new SystemError("EACCES");
+      if (flags.write && !hasPermission(this.user, { node }, "write")) throw new SystemError("EACCES");
       if (flags.write && mount.readOnly) throw new SystemError("EROFS");
     }
-    const file = new OpenFile(node.open(flags.write === true), flags, (closed) => this.openFiles.delete(closed));
+
+    const isWrite = flags.write === true;
+    const file = new OpenFile(node.open(isWrite), flags, (closed) => this.openFiles.delete(closed));
     this.openFiles.add(file);
-    this.observer?.onFileOpened(describeAccess(posix.resolve(this.folder, path), mount), flags.write === true);
+    this.observer?.onFileOpened(describeAccess(posix.resolve(this.folder, path), mount), isWrite);
     if (flags.truncate && flags.write && !isNew) file.truncate(0);
     return file;
   }
@@ -160,7 +164,7 @@ export class FileTreeView implements ProcessFiles {
   }
 
   hardLink(path: string, existing: string): void {
-    const { node, mount } = this.find(existing, false);
+    const { node, mount } = this.findWithoutFollowing(existing);
     if (hasDirectorySuffix(path)) throw new SystemError("ENOENT");
     const { folder, name } = this.resolveForCreate(path);
     if (folder.mount !== mount) throw new SystemError("EXDEV");
@@ -186,9 +190,10 @@ export class FileTreeView implements ProcessFiles {
 
   rename(from: string, to: string): void {
     const source = this.resolveForRemove(from, "EBUSY");
-    const target = this.tree.resolveEntry(this.credentials, this.folder, stripTrailingSlash(to), false, "EBUSY");
+    const target = this.resolveEntry(stripTrailingSlash(to), "EBUSY");
     if (source.folder.mount !== target.folder.mount) throw new SystemError("EXDEV");
     this.checkFolderWritable(target.folder, target.place);
+
     const isFolder = source.place.node.kind === "directory";
     if (!isFolder && hasDirectorySuffix(to)) throw new SystemError("ENOTDIR");
     // A folder cannot be moved into itself.
@@ -196,6 +201,7 @@ export class FileTreeView implements ProcessFiles {
     if (target.place?.path === source.place.path) return;
     if (target.place) this.checkReplaceable(isFolder, target.place);
     if (this.tree.containsMount(source.place.path)) throw new SystemError("EBUSY");
+
     source.folder.node.move(source.name, target.folder.node, target.name);
     this.observer?.onFileRemoved(source.place.path);
   }
@@ -203,7 +209,7 @@ export class FileTreeView implements ProcessFiles {
   setMode(path: string, mode: number): void {
     const node = this.resolveOwned(path);
     const { gid } = node.stat();
-    // a user may not set setgid for a group that they are not in
+    // Users may not set setgid for a group that they are not in.
     node.setMode(mode & (this.isRootOrInGroup(gid) ? ALL_MODE_BITS : ALL_MODE_BITS & ~SETGID));
   }
 
@@ -211,8 +217,10 @@ export class FileTreeView implements ProcessFiles {
     const node = this.resolveOwned(path);
     const old = node.stat();
     // Only root may change the owner. Other users may change the group, but only to one of their own.
-    if (this.user.uid !== 0 && (uid !== old.uid || (gid !== old.gid && !this.isRootOrInGroup(gid))))
-      throw new SystemError("EPERM");
+    const isGroupAllowed = gid === old.gid || this.isRootOrInGroup(gid);
+    const isAllowed = this.user.uid === 0 || (uid === old.uid && isGroupAllowed);
+    if (!isAllowed) throw new SystemError("EPERM");
+
     node.setOwner(uid, gid);
     // Changing a file's owner clears its setuid and setgid bits.
     if (node.kind === "file" && old.mode > MODE_BITS_WITHOUT_SET_IDS)
@@ -233,9 +241,12 @@ export class FileTreeView implements ProcessFiles {
 
   mount(path: string, source: ContainerVolume | { readonly from: string }): void {
     const place = this.resolveFolder(path);
-    const bindSource = "from" in source ? this.resolveFolder(source.from) : undefined;
-    const volume = bindSource ? createSubVolume(bindSource.mount.volume, bindSource.node) : (source as ContainerVolume);
-    this.tree.mount(place, volume);
+    if ("from" in source) {
+      const bindSource = this.resolveFolder(source.from);
+      this.tree.mount(place, createSubVolume(bindSource.mount.volume, bindSource.node));
+    } else {
+      this.tree.mount(place, source);
+    }
   }
 
   unmount(path: string): void {
@@ -251,8 +262,7 @@ export class FileTreeView implements ProcessFiles {
   }
 
   /**
-   * Returns a view that is rooted at the node's root folder, which is mounted at `path`. The view shares the node's
-   * mounts.
+   * Returns a view of the Kubernetes node's file system, which is mounted at `path`. The view shares the node's mounts.
    */
   onNode(path: string): ProcessFiles {
     return this.below(path, true);
@@ -276,14 +286,19 @@ export class FileTreeView implements ProcessFiles {
       this.cachedCredentials = {
         ...this.user,
         pid: this.pid,
-        onMiss: ({ path, mount }, name, rest) =>
-          this.observer?.onFileMissing(describeAccess(posix.resolve(path, name, ...rest.toReversed()), mount)),
+        onMiss: ({ path, mount }, name, reversedRest) =>
+          this.observer?.onFileMissing(describeAccess(posix.resolve(path, name, ...reversedRest.toReversed()), mount)),
       };
     return this.cachedCredentials as LookupCredentials;
   }
 
   private find(path: string, follow = true): MountedNode {
     return this.tree.find(this.credentials, this.folder, path, follow);
+  }
+
+  /** Like `find`, but if the path names a symbolic link, returns the link itself. */
+  private findWithoutFollowing(path: string): MountedNode {
+    return this.find(path, false);
   }
 
   private tryFind(path: string): MountedNode | undefined {
@@ -302,17 +317,24 @@ export class FileTreeView implements ProcessFiles {
     return place as MountedFolder;
   }
 
+  /**
+   * Resolves a path to its parent folder and last component, which need not exist. If the path is the root or ends in
+   * `.` or `..`, throws the code `noParentError`.
+   */
+  private resolveEntry(
+    path: string,
+    noParentError: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
+    followLinks = false,
+  ): DirectoryEntry {
+    return this.tree.resolveEntry(this.credentials, this.folder, path, followLinks, noParentError);
+  }
+
   private findOrCreate(
     path: string,
     flags: Opening,
   ): Pick<MountedNode, "node" | "mount"> & { readonly isNew: boolean } {
-    const { folder, name, place } = this.tree.resolveEntry(
-      this.credentials,
-      this.folder,
-      path,
-      !flags.exclusive,
-      "EISDIR",
-    );
+    const followLinks = !flags.exclusive;
+    const { folder, name, place } = this.resolveEntry(path, "EISDIR", followLinks);
     if (place && flags.exclusive) throw new SystemError("EEXIST");
     if (place) return { ...place, isNew: false };
     if (hasDirectorySuffix(path)) throw new SystemError("EISDIR");
@@ -326,7 +348,7 @@ export class FileTreeView implements ProcessFiles {
 
   /** Resolves a path to create. It must not exist, and its folder must be writable. */
   private resolveForCreate(path: string): DirectoryEntry {
-    const entry = this.tree.resolveEntry(this.credentials, this.folder, path, false, "EEXIST");
+    const entry = this.resolveEntry(path, "EEXIST");
     if (entry.place) throw new SystemError("EEXIST");
     this.checkFolderWritable(entry.folder);
     return entry;
@@ -337,13 +359,7 @@ export class FileTreeView implements ProcessFiles {
     path: string,
     noParentError: "EBUSY" | "EINVAL" | "EISDIR",
   ): DirectoryEntry & { readonly place: MountedNode } {
-    const { folder, name, place } = this.tree.resolveEntry(
-      this.credentials,
-      this.folder,
-      stripTrailingSlash(path),
-      false,
-      noParentError,
-    );
+    const { folder, name, place } = this.resolveEntry(stripTrailingSlash(path), noParentError);
     if (!place) throw new SystemError("ENOENT");
     if (hasDirectorySuffix(path) && place.node.kind !== "directory") throw new SystemError("ENOTDIR");
     this.checkFolderWritable(folder, place);

@@ -75,11 +75,19 @@ const COMMANDS: Readonly<Record<string, AgnhostCommand>> = {
  * The agnhost commands that are not simulated, because they need the API server or a feature that mockube's containers
  * lack.
  */
-const UNSIMULATED_COMMANDS = new Set(
-  "audit-proxy external-metrics-server fake-registry-server mtls-client mtls-server net no-snat-test no-snat-test-proxy podcertificatesigner resource-consumer-controller stress".split(
-    " ",
-  ),
-);
+const UNSIMULATED_COMMANDS = new Set([
+  "audit-proxy",
+  "external-metrics-server",
+  "fake-registry-server",
+  "mtls-client",
+  "mtls-server",
+  "net",
+  "no-snat-test",
+  "no-snat-test-proxy",
+  "podcertificatesigner",
+  "resource-consumer-controller",
+  "stress",
+]);
 
 const agnhost: Program = async (process) => {
   const [, name = "", ...args] = process.args;
@@ -114,6 +122,7 @@ const image = (): Image => ({
   ),
 });
 
+/** Creates the kitten or nautilus image, which is agnhost serving a picture. */
 const createPetImage = (name: string): Image => {
   const picture = `${name}.jpg`;
   // The picture is an empty JPEG, with only the start and end markers.
@@ -125,16 +134,16 @@ const createPetImage = (name: string): Image => {
   return { ...base, command: ["test-webserver"], layer: layers(base.layer, html) };
 };
 
+/** Creates the image whose only program, `nnp`, has the setuid and setgid bits. */
+function createNoNewPrivsImage(): Image {
+  const bin = folder({ nnp: { ...executable(nonewprivs), mode: 0o6755 } });
+  return { command: ["nnp"], layer: layers(alpineSystem("3.22"), folder({ usr: folder({ local: folder({ bin }) }) })) };
+}
+
 export const AGNHOST: ImageCatalogue = {
   "e2e-test-images/agnhost": image,
   "e2e-test-images/kitten": () => createPetImage("kitten"),
   "e2e-test-images/nautilus": () => createPetImage("nautilus"),
-  "e2e-test-images/nonewprivs": () => ({
-    command: ["nnp"],
-    layer: layers(
-      alpineSystem("3.22"),
-      folder({ usr: folder({ local: folder({ bin: folder({ nnp: { ...executable(nonewprivs), mode: 0o6755 } }) }) }) }),
-    ),
-  }),
+  "e2e-test-images/nonewprivs": createNoNewPrivsImage,
   "e2e-test-images/nonroot": () => ({ command: ["bash"], layer: debianSystem("12"), uid: 1234 }),
 };

@@ -42,10 +42,12 @@ const httpEcho: Program = async (process) => {
   if (flags.text === "") return writeAndReturn(process.stderr, "Missing -text option!\n", 127);
   const port = Number(flags.listen.slice(flags.listen.lastIndexOf(":") + 1));
   await logLine(process, `[INFO] server is listening on ${flags.listen}`);
+
+  const body = `${flags.text}\n`;
   return serveUntilStopped(process, port, async ({ method, target, version, from, headers }, child) => {
-    const line = `"${method} ${target} HTTP/${version}" ${flags["status-code"]} ${Buffer.byteLength(flags.text) + 1} "${headers["user-agent"] ?? ""}"`;
+    const line = `"${method} ${target} HTTP/${version}" ${flags["status-code"]} ${Buffer.byteLength(body)} "${headers["user-agent"] ?? ""}"`;
     await logLine(child, `${headers.host ?? ""} ${from} ${line}`);
-    return createTextResponse(`${flags.text}\n`, flags["status-code"], {
+    return createTextResponse(body, flags["status-code"], {
       "X-App-Name": "http-echo",
       "X-App-Version": "1.0.0",
     });
@@ -63,22 +65,20 @@ const whoami: Program = async (process) => {
   await logLine(process, `Starting up on port ${flags.port}`);
   const handleRequest: WebHandler = (request, { machine }) => {
     const { method, target, version, from, headers } = request;
-    const nameLines = flags.name ? [`Name: ${flags.name}`] : [];
-    const head = [
-      ...nameLines,
+    const otherHeaders = canonicalHeaders(request).filter(([name]) => name !== "Host");
+    const headerLines = otherHeaders.sort().map(([name, value]) => `${name}: ${value}`);
+    const lines = [
+      ...(flags.name ? [`Name: ${flags.name}`] : []),
       `Hostname: ${machine.hostname}`,
       "IP: 127.0.0.1",
       "IP: ::1",
       `IP: ${machine.network.address}`,
       `RemoteAddr: ${from}`,
+      `${method} ${target} HTTP/${version}`,
+      `Host: ${headers.host ?? ""}`,
+      ...headerLines,
     ];
-    const otherHeaders = canonicalHeaders(request).filter(([name]) => name !== "Host");
-    const headerLines = otherHeaders.sort().map(([name, value]) => `${name}: ${value}`);
-    return createTextResponse(
-      [...head, `${method} ${target} HTTP/${version}`, `Host: ${headers.host ?? ""}`, ...headerLines, "", ""].join(
-        "\n",
-      ),
-    );
+    return createTextResponse(`${lines.join("\n")}\n\n`);
   };
   return serveUntilStopped(process, Number(flags.port), handleRequest, GO_SIGNAL_EXIT_CODE);
 };
@@ -192,6 +192,9 @@ const imageOnSystem = (system: Image["layer"], name: string, program: Program): 
   layer: layers(system, installed({ [name]: program })),
 });
 
+const imageOnDebian = (name: string, program: Program): Image =>
+  imageOnSystem(debianSystem("", {}, BUILD_TOOLS), name, program);
+
 /** Source: contrib/for-demos/serve_hostname; agnhost has its own version. */
 const serveHostname: Program = (process) =>
   serveUntilStopped(process, 9376, (_, { machine }) => createTextResponse(`${machine.hostname}\n`));
@@ -200,11 +203,10 @@ export const DEMOS: ImageCatalogue = {
   echoserver: () => imageOnSystem(alpineSystem(), "echoserver", echoserver),
   "hashicorp/http-echo": () => singleProgramImage("http-echo", httpEcho),
   "hello-app": (tag) => imageOnSystem(alpineSystem(), "hello-app", helloApp(resolveVersion(tag, ["2.0.0", "1.0.0"]))),
-  "hello-go-gke": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "hello", helloGo),
-  "hpa-example": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "apache2-foreground", hpaExample),
-  "kubernetes-bootcamp": (tag) =>
-    imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "server.js", bootcamp(tag.replace(/^v/, "") || "1")),
-  "node-hello": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "server.js", nodeHello),
+  "hello-go-gke": () => imageOnDebian("hello", helloGo),
+  "hpa-example": () => imageOnDebian("apache2-foreground", hpaExample),
+  "kubernetes-bootcamp": (tag) => imageOnDebian("server.js", bootcamp(tag.replace(/^v/, "") || "1")),
+  "node-hello": () => imageOnDebian("server.js", nodeHello),
   serve_hostname: () => singleProgramImage("serve_hostname", serveHostname),
   "traefik/whoami": () => singleProgramImage("whoami", whoami),
 };

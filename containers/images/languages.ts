@@ -11,6 +11,7 @@ import { resolveVersion } from "./versions.js";
 import { writeAndReturn } from "./write.js";
 
 interface LanguageImage {
+  /** The versions that a tag can resolve to, newest first. */
   readonly releases: readonly string[];
   /** The language's programs. The first is the image's default command. */
   readonly programs: readonly string[];
@@ -46,8 +47,10 @@ const LANGUAGES: Readonly<Record<string, LanguageImage>> = {
     releases: ["5.42.0", "5.40.3", "5.38.5", "5.36.3", "5.34.3"],
     programs: ["perl"],
     versionFlag: /^(?:-v|--version)$/,
-    versionText: (version) =>
-      `\nThis is perl 5, version ${version.split(".")[1]}, subversion ${version.split(".")[2]} (v${version}) built for x86_64-linux-gnu\n`,
+    versionText: (version) => {
+      const [, minor, patch] = version.split(".");
+      return `\nThis is perl 5, version ${minor}, subversion ${patch} (v${version}) built for x86_64-linux-gnu\n`;
+    },
   },
   php: {
     releases: ["8.5.0", "8.4.15", "8.3.28", "8.2.29", "7.4.33"],
@@ -95,6 +98,12 @@ const createRunner =
     return text === undefined ? simulated(process) : writeAndReturn(process.stdout, text);
   };
 
+function baseSystemForTag(tag: string): Image["layer"] {
+  if (tag.includes("alpine")) return alpineSystem("", {}, ["sh", "ash", "bash"]);
+  const preinstalledPackages = tag.includes("slim") ? [] : BUILD_TOOLS;
+  return debianSystem(tag, {}, preinstalledPackages);
+}
+
 function buildImage(name: string, tag: string): Image {
   const language = LANGUAGES[name];
   const version = resolveVersion(tag, language.releases);
@@ -106,18 +115,12 @@ function buildImage(name: string, tag: string): Image {
     env: language.variable ? { [language.variable]: version } : {},
     unsimulatedPrograms: new Set(language.programs),
     canRun: (command) => language.versionFlag.test(command[1] ?? "") || evaluateOneLiner(command) !== undefined,
-    layer: layers(
-      tag.includes("alpine")
-        ? alpineSystem("", {}, ["sh", "ash", "bash"])
-        : debianSystem(tag, {}, tag.includes("slim") ? [] : BUILD_TOOLS),
-      installed(programs),
-    ),
+    layer: layers(baseSystemForTag(tag), installed(programs)),
   };
 }
 
+const IMAGE_NAMES = [...Object.keys(LANGUAGES), ...Object.keys(ALIASES)];
+
 export const LANGUAGE: ImageCatalogue = Object.fromEntries(
-  [...Object.keys(LANGUAGES).map((name) => [name, name]), ...Object.entries(ALIASES)].map(([name, language]) => [
-    `library/${name}`,
-    (tag: string) => buildImage(language, tag),
-  ]),
+  IMAGE_NAMES.map((name) => [`library/${name}`, (tag: string) => buildImage(ALIASES[name] ?? name, tag)]),
 );

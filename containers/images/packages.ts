@@ -91,35 +91,49 @@ function install({ files }: Process, name: string): boolean {
 
 const LOCK = "/var/lib/dpkg/lock-frontend";
 
-/** The error message and exit code for a user who may not install packages. */
-const permissionError = (isAlpine: boolean, { message, code }: SystemError): readonly [text: string, code: number] =>
-  isAlpine
-    ? [`ERROR: Unable to lock database: ${message}\nERROR: Failed to open apk database: ${message}\n`, 99]
-    : [
-        `E: Could not open lock file ${LOCK} - open (${code === "EROFS" ? 30 : 13}: ${message})\nE: Unable to acquire the dpkg frontend lock (${LOCK}), are you root?\n`,
-        100,
-      ];
+/** Prints the error for a user who may not install packages, and returns the exit code. */
+function reportPermissionError({ args, stderr }: Process, { message, code }: SystemError): Promise<number> {
+  if (args[0].endsWith("apk")) {
+    const apkError = `ERROR: Unable to lock database: ${message}\nERROR: Failed to open apk database: ${message}\n`;
+    return writeAndReturn(stderr, apkError, 99);
+  }
+  const errno = code === "EROFS" ? 30 : 13;
+  const aptError = `E: Could not open lock file ${LOCK} - open (${errno}: ${message})\nE: Unable to acquire the dpkg frontend lock (${LOCK}), are you root?\n`;
+  return writeAndReturn(stderr, aptError, 100);
+}
+
+/** Installs the packages that mockube has, and returns the names of the others. */
+function installPackages(process: Process, packageNames: readonly string[]): string[] {
+  if (!process.files.may("/usr/bin", "write")) throw new SystemError("EACCES");
+  process.trace?.onPackagesInstalled();
+  const unsupported: string[] = [];
+  for (const name of packageNames) {
+    const isInstalled = install(process, name);
+    if (!isInstalled) unsupported.push(name);
+  }
+  return unsupported;
+}
+
+const FLAG_WITH_VALUE = /^(?:-[otX]|--virtual|--repository)$/;
+const INSTALL_COMMAND = /^(?:add|install)$/;
+const NO_OP_COMMAND = /^(?:update|upgrade|clean|autoremove)$/;
+
+const withoutFlagsAndTheirValues = (args: readonly string[]): string[] =>
+  args.filter((word, i) => !word.startsWith("-") && !FLAG_WITH_VALUE.test(args[i - 1]));
 
 /** Implements `apt-get`, `apt` and `apk`, without downloading anything. */
 export const installer: Program = async (process) => {
-  // Drop the flags, their values and the program's name.
-  const [command = "", ...packageNames] = process.args
-    .filter((word, i, all) => !word.startsWith("-") && !/^(?:-[otX]|--virtual|--repository)$/.test(all[i - 1]))
-    .slice(1);
+  const [, command = "", ...packageNames] = withoutFlagsAndTheirValues(process.args);
   try {
-    if (/^(?:add|install)$/.test(command)) {
-      if (!process.files.may("/usr/bin", "write")) throw new SystemError("EACCES");
-      process.trace?.onPackagesInstalled();
-      const unsupported: string[] = [];
-      for (const name of packageNames) {
-        const isInstalled = install(process, name);
-        if (!isInstalled) unsupported.push(name);
-      }
+    if (INSTALL_COMMAND.test(command)) {
+      const unsupported = installPackages(process, packageNames);
       if (unsupported.length > 0) return await skipped(process, `installing ${unsupported.join(", ")}`);
-    } else if (!/^(?:update|upgrade|clean|autoremove)$/.test(command)) return await skipped(process);
+    } else if (!NO_OP_COMMAND.test(command)) {
+      return await skipped(process);
+    }
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    return writeAndReturn(process.stderr, ...permissionError(process.args[0].endsWith("apk"), error));
+    return reportPermissionError(process, error);
   }
   return writeAndReturn(process.stderr, `mockube simulates this command: ${formatCommandLine(process)}\n`);
 };

@@ -9,17 +9,13 @@ const MIN_BACKOFF_MS = 1000;
 const MAX_BACKOFF_MS = 10_000;
 
 /**
- * Runs `work`, and rethrows any error from one of `process`'s timers. This makes the error end the server that received
- * a message, instead of propagating to the sender.
+ * Throws an error from a timer of `process`. The error then ends that process, instead of propagating to the caller,
+ * which can be the sender of a message.
  */
-function runInProcessGuard(process: Process, work: () => void): void {
-  try {
-    work();
-  } catch (error) {
-    process.after(0, () => {
-      throw error;
-    });
-  }
+function throwInProcess(process: Process, error: unknown): void {
+  process.after(0, () => {
+    throw error;
+  });
 }
 
 export type SendValue = (value: unknown) => void;
@@ -37,8 +33,13 @@ function openJsonChannel(process: Process, connection: Duplex, onMessage: (value
       connection.destroy();
       return;
     }
-    runInProcessGuard(process, () => onMessage(value));
+    try {
+      onMessage(value);
+    } catch (error) {
+      throwInProcess(process, error);
+    }
   };
+
   connection.setEncoding("utf8");
   connection.on("error", () => connection.destroy());
   connection.on("data", (chunk: string) => {
@@ -46,11 +47,11 @@ function openJsonChannel(process: Process, connection: Duplex, onMessage: (value
     const lines = partialLine.split("\n");
     partialLine = lines.pop() ?? "";
     for (const line of lines) if (!connection.destroyed) handleLine(line);
-    // Disconnect if the line is too long. Also do so if it does not start with `{`, because the client then speaks
-    // another protocol.
-    if (partialLine.length > MAX_LINE_LENGTH || (partialLine !== "" && !partialLine.startsWith("{")))
-      connection.destroy();
+
+    const isOtherProtocol = partialLine !== "" && !partialLine.startsWith("{");
+    if (partialLine.length > MAX_LINE_LENGTH || isOtherProtocol) connection.destroy();
   });
+
   return (value) => {
     if (!connection.destroyed && !connection.writableEnded) connection.write(`${JSON.stringify(value)}\n`);
   };
@@ -60,7 +61,6 @@ interface DialTarget {
   onConnect(connection: Duplex): void;
   /** Triggers a reconnect. Set while there is no connection. */
   wake?: (() => void) | undefined;
-  /** The backoff has elapsed. */
   isBackoffOver: boolean;
 }
 
@@ -87,11 +87,7 @@ class PeerDialer {
     }
     const target: DialTarget = { onConnect, isBackoffOver: false };
     this.targets.set(name, target);
-    this.runDialLoop(host, port, target).catch((error: unknown) =>
-      runInProcessGuard(this.process, () => {
-        throw error;
-      }),
-    );
+    this.runDialLoop(host, port, target).catch((error: unknown) => throwInProcess(this.process, error));
   }
 
   private async runDialLoop(host: string, port: number, target: DialTarget): Promise<never> {
@@ -106,6 +102,8 @@ class PeerDialer {
       } catch (error) {
         if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
       }
+
+      // Wait until `dial` asks for another attempt.
       const woken = new Promise<void>((resolve) => (target.wake = resolve));
       const cancelBackoff = process.after(backoffMs, () => {
         target.isBackoffOver = true;
@@ -141,6 +139,7 @@ export interface PeerHandler {
 
 interface PeerLink {
   readonly send: SendValue;
+  /** The peer's name, which is unknown until its first message arrives. */
   name?: string | undefined;
   /** Whether this server has sent its first state message on the link. */
   isGreeted: boolean;
@@ -159,27 +158,36 @@ export class PeerLinks {
     this.dialer = new PeerDialer(process, () => handler.onChange());
   }
 
+  /** Starts to handle the messages of a connection, whichever side opened it. */
   accept(connection: Duplex): PeerLink {
-    const { handler, links } = this;
-    const send = openJsonChannel(this.process, connection, (message) => {
-      if (handler.serve?.(message, send)) return;
-      link.name = handler.onMessage(message);
-      if (link.name === undefined) connection.destroy();
-      else {
-        if (!link.isGreeted) this.greet(link);
-        handler.onChange();
-      }
-    });
+    const send = openJsonChannel(this.process, connection, (message) => this.handleMessage(connection, link, message));
     const link: PeerLink = { send, isGreeted: false };
-    links.set(connection, link);
-    connection.once("close", () => {
-      links.delete(connection);
-      const { name } = link;
-      if (this.isClosed || name === undefined || this.findLink(name)) return;
-      handler.onDisconnect(name);
-      handler.onChange();
-    });
+    this.links.set(connection, link);
+    connection.once("close", () => this.handleClose(connection, link));
     return link;
+  }
+
+  private handleMessage(connection: Duplex, link: PeerLink, message: unknown): void {
+    const wasFromClient = this.handler.serve?.(message, link.send);
+    if (wasFromClient) return;
+
+    link.name = this.handler.onMessage(message);
+    if (link.name === undefined) {
+      connection.destroy();
+      return;
+    }
+    if (!link.isGreeted) this.greet(link);
+    this.handler.onChange();
+  }
+
+  private handleClose(connection: Duplex, { name }: PeerLink): void {
+    this.links.delete(connection);
+    if (this.isClosed || name === undefined) return;
+
+    const hasOtherLink = this.findLink(name) !== undefined;
+    if (hasOtherLink) return;
+    this.handler.onDisconnect(name);
+    this.handler.onChange();
   }
 
   private greet(link: PeerLink, peerName = link.name): void {
@@ -195,13 +203,16 @@ export class PeerLinks {
    * skips any backoff.
    */
   dial(host: string, port: number, name?: string): void {
-    this.dialer.dial(host, port, (connection) => this.greet(this.accept(connection), name), name === undefined);
+    const isUrgent = name === undefined;
+    this.dialer.dial(host, port, (connection) => this.greet(this.accept(connection), name), isUrgent);
   }
 
   /** Sends the current state to all peers. */
   broadcast(): void {
-    for (const name of new Set([...this.links.values()].map((link) => link.name)))
+    const peerNames = new Set([...this.links.values()].map((link) => link.name));
+    for (const name of peerNames) {
       if (name !== undefined) this.findLink(name)?.send(this.handler.stateFor(name));
+    }
   }
 
   send(name: string, message: unknown): void {

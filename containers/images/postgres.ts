@@ -3,7 +3,7 @@ import type { Process, Program } from "../program.js";
 import { alpineSystem } from "./alpine.js";
 import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
-import type { ImageCatalogue } from "./image.js";
+import type { Image, ImageCatalogue } from "./image.js";
 import { pgIsReady, psql } from "./postgres/client.js";
 import {
   initdbOutput,
@@ -67,6 +67,41 @@ function findOldData({ files }: Process, { version }: PostgresBuild, dataDir: st
   return found.length === 0 && isMounted ? [`${HOME}/data (unused mount/volume)`] : found;
 }
 
+/** Returns the error message if the entry point or initdb would refuse to initialize `dataDir`. */
+function findSetupError(process: Process, build: PostgresBuild, dataDir: string): string | undefined {
+  const { files } = process;
+  const oldData = findOldData(process, build, dataDir);
+  if (oldData.length > 0) return oldLayout(oldData);
+
+  const lacksRequiredPassword =
+    !allowsNoPassword(build.version) &&
+    !readEnvSetting(process, "POSTGRES_PASSWORD") &&
+    process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust";
+  if (lacksRequiredPassword) return NO_PASSWORD;
+
+  const existingFiles = files.may(dataDir, "read") ? files.names(dataDir) : [];
+  return existingFiles.length > 0 ? notEmpty(dataDir, existingFiles) : undefined;
+}
+
+/** Starts a temporary server with `command`, and runs the init scripts against it. Returns the exit code. */
+function runInitScripts(
+  process: Process,
+  build: PostgresBuild,
+  command: readonly string[],
+  user: string,
+  database: string,
+): Promise<number> {
+  // At this point the real entry point runs as the OS user postgres, which psql uses as its default database user.
+  // PGUSER provides a default here instead.
+  const env = new Map([["PGUSER", user], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
+  const psqlCommand = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKETS, "-U", user, "-d", database];
+  const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;
+  const printLine = (text: string): Promise<void> => process.stdout.write(`${text}\n`);
+  return runServer(process, build, [command[0], "-p", port, ...command.slice(1)], (server) =>
+    runScripts(server, psqlCommand, env, printLine),
+  );
+}
+
 /** Initializes the database, and runs the init scripts against a temporary server. */
 async function setUp(
   process: Process,
@@ -74,23 +109,17 @@ async function setUp(
   command: readonly string[],
   dataDir: string,
 ): Promise<number> {
-  const { files, stdout, stderr } = process;
-  const oldData = findOldData(process, build, dataDir);
-  if (oldData.length > 0) return writeAndReturn(stderr, oldLayout(oldData), 1);
-  if (
-    !allowsNoPassword(build.version) &&
-    !readEnvSetting(process, "POSTGRES_PASSWORD") &&
-    process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust"
-  )
-    return writeAndReturn(stderr, NO_PASSWORD, 1);
-  const existingFiles = files.may(dataDir, "read") ? files.names(dataDir) : [];
-  if (existingFiles.length > 0) return writeAndReturn(stderr, notEmpty(dataDir, existingFiles), 1);
+  const { stdout, stderr } = process;
+  const setupError = findSetupError(process, build, dataDir);
+  if (setupError !== undefined) return writeAndReturn(stderr, setupError, 1);
   if (!(await passesStartupRules("setup", { process, dialect: dialectOf(build), args: command, folder: dataDir })))
     return 1;
+
   initialize(process, build, dataDir);
   const setupTime = process.now();
   await stdout.write(initdbOutput(dataDir, build));
   await stderr.write(TRUST_WARNING);
+
   await stdout.write("waiting for server to start....");
   await stderr.write(
     startupLog(setupTime, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
@@ -98,22 +127,17 @@ async function setUp(
   const user = readEnvSetting(process, "POSTGRES_USER") ?? "postgres";
   const database = readEnvSetting(process, "POSTGRES_DB") ?? user;
   await stdout.write(` done\nserver started\n${database === "postgres" ? "" : "CREATE DATABASE\n\n"}\n`);
-  const printLine = (text: string): Promise<void> => stdout.write(`${text}\n`);
-  if (listScripts(process).length === 0)
-    await printLine("/usr/local/bin/docker-entrypoint.sh: ignoring /docker-entrypoint-initdb.d/*\n");
-  else {
-    // At this point the real entry point runs as the OS user postgres, which psql uses as its default database user.
-    // PGUSER provides a default here instead.
-    const env = new Map([["PGUSER", user], ...process.env, ["POSTGRES_USER", user], ["POSTGRES_DB", database]]);
-    const psqlCommand = ["psql", "-v", "ON_ERROR_STOP=1", "-h", POSTGRES_SOCKETS, "-U", user, "-d", database];
-    const port = env.get("PGPORT") ?? `${POSTGRES_PORT}`;
-    const code = await runServer(process, build, [command[0], "-p", port, ...command.slice(1)], (server) =>
-      runScripts(server, psqlCommand, env, printLine),
-    );
+
+  if (listScripts(process).length === 0) {
+    await stdout.write("/usr/local/bin/docker-entrypoint.sh: ignoring /docker-entrypoint-initdb.d/*\n\n");
+  } else {
+    const code = await runInitScripts(process, build, command, user, database);
     if (code !== 0) return code;
   }
+
   await stdout.write("waiting for server to shut down....");
-  await stderr.write(shutdownLog(setupTime, TEMPORARY_SERVER_PID, true));
+  const isFastShutdown = true;
+  await stderr.write(shutdownLog(setupTime, TEMPORARY_SERVER_PID, isFastShutdown));
   return writeAndReturn(stdout, " done\nserver stopped\n\nPostgreSQL init process complete; ready for start up.\n\n");
 }
 
@@ -123,13 +147,16 @@ const entrypoint =
   async (process) => {
     const [, ...words] = process.args;
     const command = words[0]?.startsWith("-") ? ["postgres", ...words] : words;
-    if (command[0] !== "postgres" || /^(?:-V|--version|--help)$/.test(command[1] ?? "")) return process.become(command);
+    const startsServer = command[0] === "postgres" && !/^(?:-V|--version|--help)$/.test(command[1] ?? "");
+    if (!startsServer) return process.become(command);
+
     const dataDir = dataFolderOf(process, command);
     assignDataOwner(process.files, dataDir, "postgres");
-    const code = await (process.files.kind(`${dataDir}/PG_VERSION`)
-      ? writeAndReturn(process.stdout, SKIPPING_INITIALIZATION)
-      : setUp(process, build, command, dataDir));
-    return code || process.become(command);
+    const isInitialized = process.files.kind(`${dataDir}/PG_VERSION`) !== undefined;
+    const code = isInitialized
+      ? await writeAndReturn(process.stdout, SKIPPING_INITIALIZATION)
+      : await setUp(process, build, command, dataDir);
+    return code === 0 ? process.become(command) : code;
   };
 
 const postgres =
@@ -143,35 +170,37 @@ const postgres =
     return runServer(process, build, process.args);
   };
 
-export const POSTGRES: ImageCatalogue = {
-  "library/postgres": (tag) => {
-    const version = resolveVersion(tag, RELEASES);
-    const major = version.split(".")[0];
-    const build = { version, isAlpine: tag.includes("alpine") };
-    const programs = {
-      "docker-entrypoint.sh": entrypoint(build),
-      pg_isready: pgIsReady(version),
-      postgres: postgres(build),
-      psql: psql(version),
-    };
-    const uid = build.isAlpine ? 70 : 999;
-    const account = { users: [`postgres:x:${uid}:${uid}::${HOME}:/bin/bash`], groups: [`postgres:x:${uid}:`] };
-    const postgresOwnership = { mode: 0o777, uid, gid: uid };
-    const layer = folder({
-      "docker-entrypoint-initdb.d": folder({}),
-      var: folder({ lib: folder({ postgresql: folder({ data: folder({}, postgresOwnership) }, postgresOwnership) }) }),
-    });
-    const system = build.isAlpine ? alpineSystem("", account, ["sh", "ash", "bash"]) : debianSystem(tag, account);
-    return {
-      entrypoint: ["docker-entrypoint.sh"],
-      command: ["postgres"],
-      env: {
-        PG_MAJOR: major,
-        PG_VERSION: version,
-        PGDATA: Number(major) < 18 ? "/var/lib/postgresql/data" : `/var/lib/postgresql/${major}/docker`,
-      },
-      stopSignal: "INT",
-      layer: layers(system, installed(programs), layer),
-    };
-  },
-};
+function buildPostgresImage(tag: string): Image {
+  const version = resolveVersion(tag, RELEASES);
+  const major = version.split(".")[0];
+  const build = { version, isAlpine: tag.includes("alpine") };
+  const programs = {
+    "docker-entrypoint.sh": entrypoint(build),
+    pg_isready: pgIsReady(version),
+    postgres: postgres(build),
+    psql: psql(version),
+  };
+
+  const uid = build.isAlpine ? 70 : 999;
+  const account = { users: [`postgres:x:${uid}:${uid}::${HOME}:/bin/bash`], groups: [`postgres:x:${uid}:`] };
+  const postgresOwnership = { mode: 0o777, uid, gid: uid };
+  const layer = folder({
+    "docker-entrypoint-initdb.d": folder({}),
+    var: folder({ lib: folder({ postgresql: folder({ data: folder({}, postgresOwnership) }, postgresOwnership) }) }),
+  });
+  const system = build.isAlpine ? alpineSystem("", account, ["sh", "ash", "bash"]) : debianSystem(tag, account);
+
+  return {
+    entrypoint: ["docker-entrypoint.sh"],
+    command: ["postgres"],
+    env: {
+      PG_MAJOR: major,
+      PG_VERSION: version,
+      PGDATA: Number(major) < 18 ? "/var/lib/postgresql/data" : `/var/lib/postgresql/${major}/docker`,
+    },
+    stopSignal: "INT",
+    layer: layers(system, installed(programs), layer),
+  };
+}
+
+export const POSTGRES: ImageCatalogue = { "library/postgres": buildPostgresImage };

@@ -117,18 +117,19 @@ export function withUnsimulatedPrograms(image: Image, name: string): Image {
   const imagePrograms = parseNameSet(IMAGE_PROGRAMS[name]);
   const basePrograms = parseNameSet(isAlpine(image.layer) ? ALPINE_PROGRAMS : DEBIAN_PROGRAMS);
   const { installed } = listPrograms(image.layer);
+
   const addedEntries = [...imagePrograms, ...basePrograms]
     .filter((program) => program !== "" && !installed.has(program))
-    .map((program) => [
-      program,
-      imagePrograms.has(program) && Object.hasOwn(COMMANDS, program) ? executable(COMMANDS[program]) : UNSIMULATED_STUB,
-    ]);
+    .map((program) => {
+      const isSimulated = imagePrograms.has(program) && Object.hasOwn(COMMANDS, program);
+      return [program, isSimulated ? executable(COMMANDS[program]) : UNSIMULATED_STUB];
+    });
+  const binPath = isAlpine(image.layer) ? "bin" : "usr/bin";
+  const addedLayer = nested(binPath, folder(Object.fromEntries(addedEntries)));
+
   return {
     ...image,
-    layer: mergeFolders(
-      nested(isAlpine(image.layer) ? "bin" : "usr/bin", folder(Object.fromEntries(addedEntries))),
-      image.layer,
-    ),
+    layer: mergeFolders(addedLayer, image.layer),
     hasUnsimulated: (program) => imagePrograms.has(program) || basePrograms.has(program),
   };
 }

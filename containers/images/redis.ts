@@ -12,7 +12,7 @@ import { assignDataOwner } from "./data-owner.js";
 import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { listenWhile } from "./listener.js";
-import { folders, run } from "./redis/bitnami.js";
+import { folders as bitnamiFolders, run as bitnamiRunScript } from "./redis/bitnami.js";
 import { redisCli } from "./redis/cli.js";
 import { ClusterBus } from "./redis/cluster/bus.js";
 import { type RedisConfig, readConfig } from "./redis/config.js";
@@ -55,10 +55,12 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, logLeve
       `${process.pid}:signal-handler (${Math.floor(process.now() / 1000)}) Received SIG${signal} scheduling shutdown...\n`,
     );
   log(logLevel, "User requested shutdown...");
+
   const connectedReplicas = replicas.list();
   const inSync = connectedReplicas.filter(({ acknowledged }) => acknowledged === stream.offset);
   if (connectedReplicas.length > 0 && server.isSince(7))
     log("*", `${inSync.length} of ${connectedReplicas.length} replicas are in sync when shutting down.`);
+
   if (disk.aof.isOpen) log("*", "Calling fsync() on the AOF file.");
   if (config.get("save") !== "") {
     log("*", "Saving the final RDB snapshot before exiting.");
@@ -68,30 +70,46 @@ async function shutDown(server: RedisServer, signal: Signal | undefined, logLeve
   return 0;
 }
 
+/** Runs the cluster bus and the replication link until a shutdown is requested. Returns the exit code. */
+async function runUntilShutdown(
+  server: RedisServer,
+  shutdownRequested: Promise<Signal | undefined>,
+  logLevel: RedisLogLevel,
+): Promise<number> {
+  const { process, log, isSince } = server;
+  log("*", `Ready to accept connections${isSince(7, 2) ? " tcp" : ""}`);
+  const closeClusterBus = server.cluster?.open();
+  try {
+    const signal = await Promise.race([process.until(shutdownRequested), server.link.run()]);
+    return await shutDown(server, signal, logLevel);
+  } finally {
+    closeClusterBus?.();
+  }
+}
+
+/** Loads the saved data and serves clients. Returns the exit code. */
 async function serve(server: RedisServer, logLevel: RedisLogLevel): Promise<number> {
   const { process, log, config, isSince } = server;
   const port = Number(config.get("port"));
   const shutdownRequested = waitForShutdown(process, server);
+
   if (isSince(6, 2)) log("*", "monotonic clock: POSIX clock_gettime");
   const isCluster = config.get("cluster-enabled") === "yes";
   log("*", `Running mode=${isCluster ? "cluster" : "standalone"}, port=${port}.`);
   if (isCluster) server.cluster = new ClusterBus(server);
   log(logLevel, "Server initialized");
-  if (!server.disk.load()) return 1;
+
+  const isLoaded = server.disk.load();
+  if (!isLoaded) return 1;
   process.onCheckpoint(() => server.disk.checkpoint());
-  const runUntilShutdown = async (): Promise<number> => {
-    log("*", `Ready to accept connections${isSince(7, 2) ? " tcp" : ""}`);
-    const closeClusterBus = server.cluster?.open();
-    try {
-      // Run the replication link until a shutdown is requested.
-      const signal = await Promise.race([process.until(shutdownRequested), server.link.run()]);
-      return await shutDown(server, signal, logLevel);
-    } finally {
-      closeClusterBus?.();
-    }
-  };
+
   try {
-    return await listenWhile(process, port, (connection) => server.serve(connection), runUntilShutdown);
+    return await listenWhile(
+      process,
+      port,
+      (connection) => server.serve(connection),
+      () => runUntilShutdown(server, shutdownRequested, logLevel),
+    );
   } catch (error) {
     if (!(error instanceof SystemError) || error.code !== "EADDRINUSE") throw error;
     log("#", `Warning: Could not create server TCP listening socket *:${port}: bind: Address already in use`);
@@ -111,6 +129,7 @@ const redisServer =
         process.stdout,
         `Redis server v=${version} sha=00000000:0 malloc=jemalloc-5.3.0 bits=64 build=0\n`,
       );
+
     let config: RedisConfig;
     // "C" is the role letter that the log shows until the server has started.
     const log = createLogger(process, () => "C");
@@ -123,6 +142,7 @@ const redisServer =
       return 1;
     }
     await warnOfIgnored(process, config.ignored());
+
     const server = new RedisServer(process, config, version);
     // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).
     const logLevel = server.isSince(7, 2) ? "*" : "#";
@@ -196,7 +216,7 @@ const bitnamiImage = (tag: string): Image => {
     command: ["run.sh"],
     uid: 1001,
     workingDir: "/",
-    layer: layers(base.layer, installed({ "run.sh": run }), folders),
+    layer: layers(base.layer, installed({ "run.sh": bitnamiRunScript }), bitnamiFolders),
   };
 };
 

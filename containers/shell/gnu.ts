@@ -99,19 +99,21 @@ const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
 
 /** Translates an error message to GNU's wording, using the first matching rule. */
 export function toGnuMessage(command: string, text: string): string {
-  for (const [pattern, replacement] of [
-    ...(Object.hasOwn(RULES_BY_COMMAND, command) ? RULES_BY_COMMAND[command] : []),
-    ...COMMON_RULES,
-  ])
+  const commandRules = Object.hasOwn(RULES_BY_COMMAND, command) ? RULES_BY_COMMAND[command] : [];
+  for (const [pattern, replacement] of [...commandRules, ...COMMON_RULES]) {
     if (pattern.test(text)) return text.replace(pattern, replacement);
+  }
   return text;
 }
 
+const MESSAGE_WITH_HINT = /^(?:missing|extra|option|you must|must specify|expected a list|empty archive)/;
+
 /** Returns the "Try --help" line that follows the error message `text`, or "" if that error has no hint. */
-export const usageHint = (command: string, text: string): string =>
-  /^(?:missing|extra|option|you must|must specify|expected a list|empty archive)/.test(text)
-    ? `Try '${command} --help'${command === "tar" ? " or 'tar --usage'" : ""} for more information.\n`
-    : "";
+export function usageHint(command: string, text: string): string {
+  if (!MESSAGE_WITH_HINT.test(text)) return "";
+  const alternative = command === "tar" ? " or 'tar --usage'" : "";
+  return `Try '${command} --help'${alternative} for more information.\n`;
+}
 
 const USAGE_EXIT_CODES: Readonly<Record<string, number>> = {
   ...{ chroot: 125, env: 125, nice: 125, nohup: 125, timeout: 125 },

@@ -3,7 +3,7 @@
  * pkg/controller/podautoscaler/horizontal.go computeStatusFor…Metric, replica_calculator.go, metrics/client.go.
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
-import type { MetricSpec } from "../../api/kinds/schema/api/autoscaling.v2.js";
+import type { MetricSpec, MetricValueStatus } from "../../api/kinds/schema/api/autoscaling.v2.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 import { errorMessage } from "../../client/errors.js";
 import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
@@ -80,6 +80,33 @@ export const proposeForPods = (
     };
   });
 
+/** A proposed replica count, with the metric's current value for the autoscaler's status. */
+interface ReplicasForMetricValue {
+  readonly replicas: number;
+  readonly current: MetricValueStatus;
+}
+
+/** Compares a metric's value, in milli-units, with a `value` target. */
+function proposeForValueTarget(metricsContext: MetricsContext, total: number, target: string): ReplicasForMetricValue {
+  const replicas = proposeForValue(metricsContext, total, quantityMilliValue(target));
+  return { replicas, current: { value: formatMilliValue(total) } };
+}
+
+/** Divides a metric's value, in milli-units, among the pods, and compares it with an `averageValue` target. */
+function proposeForAverageTarget(
+  metricsContext: MetricsContext,
+  total: number,
+  target: string,
+): ReplicasForMetricValue {
+  const { replicas, average } = proposeForPerPodValue(
+    metricsContext.running ?? metricsContext.replicas,
+    metricsContext.tolerances,
+    total,
+    quantityMilliValue(target),
+  );
+  return { replicas, current: { averageValue: formatMilliValue(average) } };
+}
+
 export function proposeForObject(
   { describedObject, metric, target }: NonNullable<MetricSpec["object"]>,
   response: AdapterResponse = NO_CUSTOM_METRICS,
@@ -91,38 +118,25 @@ export function proposeForObject(
   return tryProposal("FailedGetObjectMetric", errorPrefix, () => {
     // Throws if the selector is invalid.
     labelSelectorAsSelector(metric.selector);
-    if (!isPerPod && (type !== "Value" || value === undefined))
+    const hasValueTarget = type === "Value" && value !== undefined;
+    if (!isPerPod && !hasValueTarget)
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
+
     // Without HPARewordedErrors, the slash comes after the name instead of before it. Upstream's older message does the
     // same.
     const fetchErrorPrefix = metricsContext.features.HPARewordedErrors
       ? `unable to get metric ${metric.name} on ${describedObject.kind} ${metricsContext.namespace}/${describedObject.name}: `
       : `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
     const [reading] = withErrorPrefix(fetchErrorPrefix, () => requireReadings(response, "custom"));
-    const buildStatus = (current: object): MetricProposal["status"] => ({
-      type: "Object",
-      object: { describedObject, metric, current },
-    });
-    if (!isPerPod) {
-      const replicas = proposeForValue(metricsContext, reading.value, quantityMilliValue(value ?? "0"));
-      return {
-        replicas,
-        name: `${describedObject.kind} metric ${metric.name}`,
-        status: buildStatus({ value: formatMilliValue(reading.value) }),
-      };
-    }
-    const { replicas, average } = proposeForPerPodValue(
-      metricsContext.running ?? metricsContext.replicas,
-      metricsContext.tolerances,
-      reading.value,
-      quantityMilliValue(averageValue),
-    );
-    // Upstream also calls this Object metric an "external metric".
-    return {
-      replicas,
-      name: `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`,
-      status: buildStatus({ averageValue: formatMilliValue(average) }),
-    };
+
+    const { replicas, current } = isPerPod
+      ? proposeForAverageTarget(metricsContext, reading.value, averageValue)
+      : proposeForValueTarget(metricsContext, reading.value, value ?? "0");
+    // As upstream, an Object metric with an average target is called an "external metric".
+    const name = isPerPod
+      ? `external metric ${metric.name}(${formatLabelSelectorAsGo(metric.selector)})`
+      : `${describedObject.kind} metric ${metric.name}`;
+    return { replicas, name, status: { type: "Object", object: { describedObject, metric, current } } };
   });
 }
 
@@ -137,6 +151,7 @@ export function proposeForExternal(
   if (averageValue !== undefined) errorPrefix = `failed to get ${name} external metric: `;
   else if (value !== undefined) errorPrefix = `failed to get external metric ${name}: `;
   else errorPrefix = "";
+
   return tryProposal("FailedGetExternalMetric", `failed to get ${name} external metric value: ${errorPrefix}`, () => {
     if (averageValue === undefined && value === undefined)
       throw new Error("invalid external metric source: neither a value target nor an average value target was set");
@@ -146,24 +161,13 @@ export function proposeForExternal(
       `unable to get external metric ${metricsContext.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
       () => requireReadings(response ?? notServedMessage(`${name}.external.metrics.k8s.io`), "external"),
     );
+
     const sum = readings.reduce((total, reading) => total + reading.value, 0);
     const description = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
-    const buildStatus = (current: object): MetricProposal["status"] => ({
-      type: "External",
-      external: { metric, current },
-    });
-    if (averageValue === undefined)
-      return {
-        replicas: proposeForValue(metricsContext, sum, quantityMilliValue(value ?? "0")),
-        name: description,
-        status: buildStatus({ value: formatMilliValue(sum) }),
-      };
-    const { replicas, average } = proposeForPerPodValue(
-      metricsContext.running ?? metricsContext.replicas,
-      metricsContext.tolerances,
-      sum,
-      quantityMilliValue(averageValue),
-    );
-    return { replicas, name: description, status: buildStatus({ averageValue: formatMilliValue(average) }) };
+    const { replicas, current } =
+      averageValue === undefined
+        ? proposeForValueTarget(metricsContext, sum, value ?? "0")
+        : proposeForAverageTarget(metricsContext, sum, averageValue);
+    return { replicas, name: description, status: { type: "External", external: { metric, current } } };
   });
 }

@@ -19,6 +19,7 @@ export interface ScaleHistory {
   readonly scaleDownEvents: readonly ScaleRecord[];
 }
 
+/** `now` is in milliseconds. The other numbers are replica counts. */
 interface ScalingRequest {
   readonly now: number;
   readonly current: number;
@@ -135,9 +136,11 @@ function stabilizeWithBehavior(
     recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
   const upWindowStart = windowStart(up);
   const downWindowStart = windowStart(down);
+
   const lowestInUpWindow = Math.min(desired, ...recommendedSince(upWindowStart));
   const highestInDownWindow = Math.max(desired, ...recommendedSince(downWindowStart));
   const replicas = Math.min(Math.max(current, lowestInUpWindow), highestInDownWindow);
+
   const held = desired >= current ? SCALE_UP_STABILIZED : SCALE_DOWN_STABILIZED;
   const updatedRecommendations = withRecord(recommendations, Math.min(upWindowStart, downWindowStart), {
     replicas: desired,
@@ -149,38 +152,61 @@ function stabilizeWithBehavior(
 const replicaChangeInPeriod = (changes: readonly ScaleRecord[], seconds: number, now: number): number =>
   changes.filter(({ at }) => at > now - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
 
-/** Returns the replica limit that the scaling policies allow. `sign` is 1 for scaling up and -1 for scaling down. */
+/** Returns the replica limit that the scaling policies allow. */
 function policyLimit(
   { scaleUpEvents, scaleDownEvents }: ScaleHistory,
   { current, now }: ScalingRequest,
   { selectPolicy, policies = [] }: HPAScalingRules,
-  sign: 1 | -1,
+  direction: "up" | "down",
 ): number {
   if (selectPolicy === "Disabled") return current;
+
+  const isUp = direction === "up";
   const limits = policies.map(({ type, value, periodSeconds }) => {
     const replicasAtPeriodStart =
       current -
       replicaChangeInPeriod(scaleUpEvents, periodSeconds, now) +
       replicaChangeInPeriod(scaleDownEvents, periodSeconds, now);
-    if (type === "Pods") return replicasAtPeriodStart + sign * value;
-    const percentLimit = replicasAtPeriodStart * (1 + (sign * value) / 100);
-    return sign > 0 ? Math.ceil(percentLimit) : Math.trunc(percentLimit);
+    const allowedChange = isUp ? value : -value;
+    if (type === "Pods") return replicasAtPeriodStart + allowedChange;
+    const percentLimit = replicasAtPeriodStart * (1 + allowedChange / 100);
+    return isUp ? Math.ceil(percentLimit) : Math.trunc(percentLimit);
   });
+
   // Choose the limit that allows the largest change, or the smallest change if the policy is "Min".
-  const picksLowest = sign > 0 ? selectPolicy === "Min" : selectPolicy !== "Min";
-  const limit = picksLowest ? Math.min(...limits) : Math.max(...limits);
-  return sign > 0 ? Math.max(limit, current) : Math.min(limit, current);
+  const lowest = Math.min(...limits);
+  const highest = Math.max(...limits);
+  if (isUp) return Math.max(selectPolicy === "Min" ? lowest : highest, current);
+  return Math.min(selectPolicy === "Min" ? highest : lowest, current);
 }
 
-const limited = (replicas: number, reason: ScalingReason) => ({ replicas, limit: { ...reason, isLimited: true } });
-const unlimited = (replicas: number) => ({ replicas, limit: { ...WITHIN_RANGE, isLimited: false } });
+type LimitedReplicaCount = Pick<NormalizedReplicas, "replicas" | "limit">;
 
-function applyDefaultLimits(desired: number, { current, min, max }: ScalingRequest) {
-  const rateLimit = Math.max(DEFAULT_SCALE_UP.factor * current, DEFAULT_SCALE_UP.minReplicas);
-  if (desired < min) return limited(min, TOO_FEW);
+const limited = (replicas: number, reason: ScalingReason): LimitedReplicaCount => ({
+  replicas,
+  limit: { ...reason, isLimited: true },
+});
+const unlimited = (replicas: number): LimitedReplicaCount => ({
+  replicas,
+  limit: { ...WITHIN_RANGE, isLimited: false },
+});
+
+function limitScaleUp(desired: number, max: number, rateLimit: number): LimitedReplicaCount {
   if (desired > Math.min(max, rateLimit))
     return max > rateLimit ? limited(rateLimit, SCALE_UP_LIMIT) : limited(max, TOO_MANY);
   return unlimited(desired);
+}
+
+function limitScaleDown(desired: number, min: number, rateLimit: number): LimitedReplicaCount {
+  if (desired < Math.max(min, rateLimit))
+    return min < rateLimit ? limited(rateLimit, SCALE_DOWN_LIMIT) : limited(min, TOO_FEW);
+  return unlimited(desired);
+}
+
+function applyDefaultLimits(desired: number, { current, min, max }: ScalingRequest): LimitedReplicaCount {
+  if (desired < min) return limited(min, TOO_FEW);
+  const rateLimit = Math.max(DEFAULT_SCALE_UP.factor * current, DEFAULT_SCALE_UP.minReplicas);
+  return limitScaleUp(desired, max, rateLimit);
 }
 
 function applyBehaviorLimits(
@@ -189,17 +215,10 @@ function applyBehaviorLimits(
   request: ScalingRequest,
   up: HPAScalingRules,
   down: HPAScalingRules,
-) {
+): LimitedReplicaCount {
   const { current, min, max } = request;
-  if (desired > current) {
-    const rateLimit = policyLimit(history, request, up, 1);
-    if (desired > Math.min(max, rateLimit))
-      return max > rateLimit ? limited(rateLimit, SCALE_UP_LIMIT) : limited(max, TOO_MANY);
-  } else if (desired < current) {
-    const rateLimit = policyLimit(history, request, down, -1);
-    if (desired < Math.max(min, rateLimit))
-      return min < rateLimit ? limited(rateLimit, SCALE_DOWN_LIMIT) : limited(min, TOO_FEW);
-  }
+  if (desired > current) return limitScaleUp(desired, max, policyLimit(history, request, up, "up"));
+  if (desired < current) return limitScaleDown(desired, min, policyLimit(history, request, down, "down"));
   return unlimited(desired);
 }
 
@@ -208,6 +227,7 @@ export function normalizeDesiredReplicas(history: ScaleHistory, request: Scaling
   const { behavior } = request;
   const up = behavior?.scaleUp ?? {};
   const down = { stabilizationWindowSeconds: STABILIZATION_SECONDS, ...behavior?.scaleDown };
+
   const {
     replicas: stabilized,
     recommendations,
@@ -216,6 +236,7 @@ export function normalizeDesiredReplicas(history: ScaleHistory, request: Scaling
   const { replicas, limit } = behavior
     ? applyBehaviorLimits(history, stabilized, request, up, down)
     : applyDefaultLimits(stabilized, request);
+
   const { selectPolicy } = stabilized > request.current ? up : down;
   const isRateLimited =
     (limit.reason === SCALE_UP_LIMIT.reason || limit.reason === SCALE_DOWN_LIMIT.reason) && selectPolicy !== "Disabled";

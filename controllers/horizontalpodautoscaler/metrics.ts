@@ -58,12 +58,10 @@ function buildCalculatorInput(
   container: string,
   { metrics, ...context }: MetricsContext,
 ): CalculatorInput {
-  const cause =
-    typeof metrics === "string"
-      ? `unable to fetch metrics from resource metrics API: ${metrics}`
-      : "no metrics returned from resource metrics API";
-  if (typeof metrics === "string" || metrics.length === 0)
-    throw new Error(`unable to get metrics for resource ${resource}: ${cause}`);
+  const errorPrefix = `unable to get metrics for resource ${resource}`;
+  if (typeof metrics === "string")
+    throw new Error(`${errorPrefix}: unable to fetch metrics from resource metrics API: ${metrics}`);
+  if (metrics.length === 0) throw new Error(`${errorPrefix}: no metrics returned from resource metrics API`);
   return { ...context, resource, samples: extractSamples(metrics, resource, container) };
 }
 
@@ -88,6 +86,7 @@ function computeResourceReplicas(
       throw new Error(`failed to get ${name} ${measure}: ${errorMessage(error)}`);
     }
   };
+
   if (averageValue !== undefined)
     return {
       proposal: withErrorContext("usage", () =>
@@ -125,44 +124,50 @@ function proposeForResource(
   return { replicas, name: description, status: buildStatus(current) };
 }
 
+/** `subject` names the metric in the summary message, such as `cpu resource`. */
+function toMetricFailure(reason: string, subject: string, error: unknown): MetricFailure {
+  const message = errorMessage(error);
+  return { reason, message, error: `failed to get ${subject} metric value: ${message}` };
+}
+
+function proposeForPodResource(source: ResourceMetricSource, context: MetricsContext): MetricProposal | MetricFailure {
+  const { name } = source;
+  const allContainers = "";
+  try {
+    return proposeForResource(source, allContainers, context, (current) => ({
+      type: "Resource",
+      resource: { name, current },
+    }));
+  } catch (error) {
+    return toMetricFailure("FailedGetResourceMetric", `${name} resource`, error);
+  }
+}
+
+function proposeForContainerResource(
+  source: NonNullable<MetricSpec["containerResource"]>,
+  context: MetricsContext,
+): MetricProposal | MetricFailure {
+  const { name, container } = source;
+  try {
+    return proposeForResource(source, container, context, (current) => ({
+      type: "ContainerResource",
+      containerResource: { name, container, current },
+    }));
+  } catch (error) {
+    return toMetricFailure("FailedGetContainerResourceMetric", `${container} container`, error);
+  }
+}
+
 /** Computes the replica count for a metric of any type. Returns a failure if the metric is unavailable. */
 export function proposeForMetric(spec: MetricSpec, context: MetricsContext): MetricProposal | MetricFailure {
   const response = context.answers?.get(spec);
   if (spec.type === "Object" && spec.object) return proposeForObject(spec.object, response, context);
   if (spec.type === "Pods" && spec.pods) return proposeForPods(spec.pods, response, context);
   if (spec.type === "External" && spec.external) return proposeForExternal(spec.external, response, context);
-  if (spec.type === "Resource" && spec.resource) {
-    const { name } = spec.resource;
-    try {
-      return proposeForResource(spec.resource, "", context, (current) => ({
-        type: "Resource",
-        resource: { name, current },
-      }));
-    } catch (error) {
-      const message = errorMessage(error);
-      return {
-        reason: "FailedGetResourceMetric",
-        message,
-        error: `failed to get ${name} resource metric value: ${message}`,
-      };
-    }
-  }
-  if (spec.type === "ContainerResource" && spec.containerResource) {
-    const { name, container } = spec.containerResource;
-    try {
-      return proposeForResource(spec.containerResource, container, context, (current) => ({
-        type: "ContainerResource",
-        containerResource: { name, container, current },
-      }));
-    } catch (error) {
-      const message = errorMessage(error);
-      return {
-        reason: "FailedGetContainerResourceMetric",
-        message,
-        error: `failed to get ${container} container metric value: ${message}`,
-      };
-    }
-  }
+  if (spec.type === "Resource" && spec.resource) return proposeForPodResource(spec.resource, context);
+  if (spec.type === "ContainerResource" && spec.containerResource)
+    return proposeForContainerResource(spec.containerResource, context);
+
   const message = `unknown metric source type ${JSON.stringify(spec.type)}`;
   return { reason: "InvalidMetricSourceType", message, error: message };
 }

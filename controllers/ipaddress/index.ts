@@ -30,6 +30,7 @@ export const ipAddressRepairController: Controller = {
     const removeAddress = async (name: string): Promise<void> => {
       await client.resource(IP_ADDRESSES).delete("", name).catch(ignoreErrors(isNotFound));
     };
+
     const serviceQueue = createWorkQueue(ctx, {
       name: `${NAME} services`,
       workers: 5,
@@ -44,18 +45,21 @@ export const ipAddressRepairController: Controller = {
         }
       },
     });
+
     const addressQueue = createWorkQueue(ctx, {
       name: `${NAME} addresses`,
       workers: 5,
       reconcile: async (name) => {
         const ipAddress = addresses.get("", name);
-        const plan = ipAddress && planAddress(ipAddress, listers, ctx.clock.now());
-        if (!ipAddress || !plan) return;
+        if (!ipAddress) return;
+        const plan = planAddress(ipAddress, listers, ctx.clock.now());
+        if (!plan) return;
         if ("againMs" in plan) return { requeueAfterMs: plan.againMs };
         recordEvent(ipAddress, "Warning", plan.remove.reason, "IPAddressAllocation", plan.remove.note);
         await removeAddress(name);
       },
     });
+
     // The allocator writes a Service and its IPAddress together, so most changes need no repair. Only the objects that
     // need one are queued.
     const enqueueService = (service: Service): void => {
@@ -68,6 +72,7 @@ export const ipAddressRepairController: Controller = {
       services.handle({ canWait: true, add: enqueueService, update: enqueueService }),
       addresses.handle({ canWait: true, add: enqueueAddress, update: enqueueAddress }),
     ];
+
     let timer: Timer;
     const resync = (): void => {
       for (const service of services.list()) enqueueService(service);

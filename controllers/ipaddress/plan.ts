@@ -15,6 +15,7 @@ import { parseIPSloppy } from "../../api/machinery/ip.js";
 /** How long an IPAddress may exist without its Service: the maximum request timeout. */
 const GRACE_MS = 60_000;
 
+/** The reason and text of a warning Event. */
 interface AddressProblem {
   readonly reason: string;
   readonly note: string;
@@ -52,6 +53,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
         note: `Cluster IP ${description} is not within any configured Service CIDR; please recreate service`,
       },
     };
+
   const ipAddress = listers.address(address);
   if (!ipAddress)
     return {
@@ -59,6 +61,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
       write: "create",
       finding: { reason: "ClusterIPNotAllocated", note: `Cluster IP ${description} is not allocated; repairing` },
     };
+
   const parent: Partial<ParentReference> = ipAddress.spec?.parentRef ?? {};
   const wrongReferenceFix: AddressFix = {
     address,
@@ -72,6 +75,7 @@ function planClusterIP(service: Service, address: string, listers: AddressLister
   const hasExpectedLabels = hasAllocatorLabels(ipAddress, address);
   const refersToService = (parent.namespace ?? "") === namespace && parent.name === name;
   if (refersToService) return hasExpectedLabels ? undefined : { address, write: "recreate" };
+
   // The IPAddress refers to a different Service.
   const referencedService = listers.service(parent.namespace ?? "", parent.name ?? "");
   if (!referencedService) return wrongReferenceFix;
@@ -113,6 +117,7 @@ export function planAddress(ipAddress: IPAddress, listers: Pick<AddressListers, 
       `IPAddress ${address} appears to have been modified, not referencing a Service ${description}: cleaning up`,
     );
   }
+
   const service = listers.service(namespace, name);
   const age = now - Date.parse(ipAddress.metadata.creationTimestamp ?? "");
   if (!service) {

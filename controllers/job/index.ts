@@ -33,23 +33,29 @@ export const jobController: Controller = {
     const enqueue = (job: Job): void => queue.add(keyOf(job));
     const jobOf = (pod: Pod): Job | undefined => resolveControllerRef(jobs, "Job", pod);
 
+    /** Whether no Job will count the pod, so that its tracking finalizer can be removed. */
+    const isOrphaned = (pod: Pod): boolean => {
+      const ref = controllerOf(pod);
+      const isControlledByOtherKind = ref && (ref.kind !== "Job" || ref.apiVersion !== "batch/v1");
+      if (isControlledByOtherKind) return false;
+      const job = jobOf(pod);
+      if (!job) return true;
+      return !isManagedElsewhere(job) && isJobFinished(job.status?.conditions);
+    };
+
     /** Removes the Job's finalizer from pods whose Job is gone or finished. Source: syncOrphanPod. */
     const orphanQueue = createWorkQueue(ctx, {
       name: "job-orphan-pod",
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const pod = pods.get(namespace, name);
-        if (!pod || !isTracked(pod)) return;
-        const ref = controllerOf(pod);
-        if (ref && (ref.kind !== "Job" || ref.apiVersion !== "batch/v1")) return;
-        const job = jobOf(pod);
-        if (job && (isManagedElsewhere(job) || !isJobFinished(job.status?.conditions))) return;
-        await removeTrackingFinalizer(podClient, pod);
+        if (pod && isTracked(pod) && isOrphaned(pod)) await removeTrackingFinalizer(podClient, pod);
       },
     });
     const enqueueFinalizerRemovals = (job: Job): void => {
-      for (const pod of pods.list(job.metadata.namespace))
+      for (const pod of pods.list(job.metadata.namespace)) {
         if (isTracked(pod) && selects(job, pod.metadata.labels)) orphanQueue.add(keyOf(pod));
+      }
     };
 
     /**
@@ -57,10 +63,19 @@ export const jobController: Controller = {
      */
     const onPodDelete = (pod: Pod): void => {
       const job = jobOf(pod);
-      if (!job || isJobFinished(job.status?.conditions)) {
-        if (isTracked(pod)) orphanQueue.add(keyOf(pod));
-      } else enqueue(job);
+      if (job && !isJobFinished(job.status?.conditions)) enqueue(job);
+      else if (isTracked(pod)) orphanQueue.add(keyOf(pod));
     };
+
+    /** Any Job with a matching selector may adopt a pod that has no controller. */
+    const onPodWithoutController = (pod: Pod): void => {
+      if (isTracked(pod)) orphanQueue.add(keyOf(pod));
+      if (!pod.metadata.labels) return;
+      for (const job of jobs.list(pod.metadata.namespace)) {
+        if (selects(job, pod.metadata.labels)) enqueue(job);
+      }
+    };
+
     const onPodChange = (pod: Pod): void => {
       if (pod.metadata.deletionTimestamp) {
         onPodDelete(pod);
@@ -68,12 +83,7 @@ export const jobController: Controller = {
       }
       const job = jobOf(pod);
       if (job) enqueue(job);
-      // From here on, only pods without a controller are handled. Any Job with a matching selector may adopt such a
-      // pod.
-      if (controllerOf(pod)) return;
-      if (isTracked(pod)) orphanQueue.add(keyOf(pod));
-      if (!pod.metadata.labels) return;
-      for (const other of jobs.list(pod.metadata.namespace)) if (selects(other, pod.metadata.labels)) enqueue(other);
+      if (!controllerOf(pod)) onPodWithoutController(pod);
     };
 
     const cleanups = [

@@ -41,7 +41,12 @@ export interface ManagedPods {
 interface JobPods {
   /** Returns the pods of a Job, after adopting the matching pods that have no owner. */
   list(job: Job): Promise<Pod[]>;
+  /**
+   * Deletes pods. If `removeFinalizer` is true, their tracking finalizer is removed first, so that they count as
+   * neither succeeded nor failed.
+   */
   remove(job: Job, survey: Survey, podsToDelete: readonly Pod[], removeFinalizer: boolean): Promise<ManagedPods>;
+  /** Deletes the pods that the plan lists. If it lists none, creates the planned pods instead. */
   manage(job: Job, survey: Survey, plan: JobPlan): Promise<ManagedPods>;
 }
 
@@ -51,10 +56,6 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const podControl = createPodControl(podClient, recorder, JOB);
   addControllerIndex(pods);
 
-  /**
-   * Deletes pods. If `removeFinalizer` is true, their tracking finalizer is removed first, so that they count as
-   * neither succeeded nor failed.
-   */
   const remove = async (
     job: Job,
     survey: Survey,
@@ -79,16 +80,18 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const managePods = async (
     job: Job,
     survey: Survey,
-    { delete: podsToDelete, create, indexes }: JobPlan,
+    { delete: podsToDelete, create: createCount, indexes }: JobPlan,
   ): Promise<ManagedPods> => {
-    if (podsToDelete.length > 0) return remove(job, survey, podsToDelete, true);
+    if (podsToDelete.length > 0) {
+      const removeFinalizer = true;
+      return remove(job, survey, podsToDelete, removeFinalizer);
+    }
+
     const { ready, terminating } = survey;
-    const { successes, errors } = await slowStartBatch(create, (i) => {
+    const { successes, errors } = await slowStartBatch(createCount, (i) => {
       const index = indexes?.[i];
-      return podControl.create(
-        job,
-        buildJobPod(job, index, index === undefined ? undefined : survey.indexes?.awaitingReplacement.get(index)),
-      );
+      const replacedPod = index === undefined ? undefined : survey.indexes?.awaitingReplacement.get(index);
+      return podControl.create(job, buildJobPod(job, index, replacedPod));
     });
     return { active: survey.active.length + successes, ready, terminating, failure: errors[0] };
   };

@@ -66,25 +66,30 @@ function latestFinishTime(initial: number | undefined, statuses: readonly Contai
   return latest;
 }
 
-/**
- * Returns when a pod finished, in milliseconds. It uses the first of these times that is known: the last container
- * exited, the pod became unready, its deletion was requested, or it was created.
- */
-export function finishTime(pod: Pod): number {
+/** Returns when the last of the pod's containers and sidecars exited, if that is known. */
+function lastContainerExit(pod: Pod): number | undefined {
   const sidecars = new Set(
     (pod.spec.initContainers ?? [])
       .filter((container) => container.restartPolicy === "Always")
       .map((container) => container.name),
   );
+  const sidecarStatuses = (pod.status?.initContainerStatuses ?? []).filter((status) => sidecars.has(status.name));
   const containersFinishedAt = latestFinishTime(undefined, pod.status?.containerStatuses ?? []);
-  const lastExit = latestFinishTime(
-    containersFinishedAt,
-    (pod.status?.initContainerStatuses ?? []).filter((status) => sidecars.has(status.name)),
-  );
+  return latestFinishTime(containersFinishedAt, sidecarStatuses);
+}
+
+/**
+ * Returns when a pod finished, in milliseconds. It uses the first of these times that is known: the last container
+ * exited, the pod became unready, its deletion was requested, or it was created.
+ */
+export function finishTime(pod: Pod): number {
+  const lastExit = lastContainerExit(pod);
   if (lastExit !== undefined) return lastExit;
+
   const ready = podCondition(pod, "Ready");
   const unreadySince = ready?.status === "False" ? parseTime(ready.lastTransitionTime) : undefined;
   if (unreadySince !== undefined) return unreadySince;
+
   const deletionDeadline = parseTime(pod.metadata.deletionTimestamp);
   if (deletionDeadline !== undefined)
     return deletionDeadline - milliseconds(pod.metadata.deletionGracePeriodSeconds ?? 0);

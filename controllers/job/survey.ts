@@ -30,18 +30,20 @@ export interface Survey {
   /** The Job's backoff record, updated with the pods that have finished since the status was last written. */
   readonly record: BackoffRecord;
   /** The state of the completion indexes. Set only for Indexed Jobs. */
-  readonly indexes?: {
-    /** The completed indexes in the current status. */
-    readonly previouslySucceeded: Indexes;
-    readonly succeeded: Indexes;
-    /** Set only with `backoffLimitPerIndex`. */
-    readonly failed?: Indexes;
-    /**
-     * The last failed pod of each index that has no replacement yet. Such a pod keeps its finalizer, because its
-     * failure count is needed to build the replacement.
-     */
-    readonly awaitingReplacement: ReadonlyMap<number, Pod>;
-  };
+  readonly indexes?: JobIndexSurvey;
+}
+
+interface JobIndexSurvey {
+  /** The completed indexes in the current status. */
+  readonly previouslySucceeded: Indexes;
+  readonly succeeded: Indexes;
+  /** Set only with `backoffLimitPerIndex`. */
+  readonly failed?: Indexes;
+  /**
+   * The last failed pod of each index that has no replacement yet. Such a pod keeps its finalizer, because its
+   * failure count is needed to build the replacement.
+   */
+  readonly awaitingReplacement: ReadonlyMap<number, Pod>;
 }
 
 export const isIndexed = (job: Job): boolean => job.spec.completionMode === "Indexed";
@@ -80,6 +82,9 @@ function failsIndex(job: Job, pod: Pod): boolean {
   );
 }
 
+const isLaterFailure = (pod: Pod, other: Pod): boolean =>
+  allIndexFailures(pod) >= allIndexFailures(other) && finishTime(pod) >= finishTime(other);
+
 /** Finds the last failed pod of each index that still needs a replacement pod. */
 function podsAwaitingReplacement(
   job: Job,
@@ -95,10 +100,23 @@ function podsAwaitingReplacement(
     // If the index has a running pod, that pod's annotations already carry the failure count.
     if (finishedIndexes.has(index) || runningIndexes.has(index)) continue;
     const latest = result.get(index);
-    if (!latest || (allIndexFailures(latest) <= allIndexFailures(pod) && finishTime(pod) >= finishTime(latest)))
-      result.set(index, pod);
+    if (!latest || isLaterFailure(pod, latest)) result.set(index, pod);
   }
   return result;
+}
+
+function surveyIndexes(job: Job, pods: readonly Pod[], active: readonly Pod[]): JobIndexSurvey {
+  const status = job.status ?? {};
+  const completions = job.spec.completions ?? 0;
+  const previouslySucceeded = Indexes.parse(status.completedIndexes, completions);
+  const succeeded = previouslySucceeded.union(Indexes.of(validIndexes(job, pods, isPodSucceeded)));
+  if (job.spec.backoffLimitPerIndex === undefined)
+    return { previouslySucceeded, succeeded, awaitingReplacement: new Map() };
+
+  const previouslyFailed = Indexes.parse(status.failedIndexes, completions);
+  const failed = previouslyFailed.union(Indexes.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))));
+  const awaitingReplacement = podsAwaitingReplacement(job, pods, active, succeeded.union(failed));
+  return { previouslySucceeded, succeeded, failed, awaitingReplacement };
 }
 
 export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord): Survey {
@@ -119,26 +137,7 @@ export function surveyPods(job: Job, pods: readonly Pod[], record: BackoffRecord
     record: nextRecord(record, newlySucceeded, newlyFailed),
   };
   if (!isIndexed(job)) return base;
-  const completions = job.spec.completions ?? 0;
-  const previouslySucceeded = Indexes.parse(status.completedIndexes, completions);
-  const succeeded = previouslySucceeded.union(Indexes.of(validIndexes(job, pods, isPodSucceeded)));
-  const hasBackoffPerIndex = job.spec.backoffLimitPerIndex !== undefined;
-  const failed = hasBackoffPerIndex
-    ? Indexes.parse(status.failedIndexes, completions).union(
-        Indexes.of(validIndexes(job, pods, (pod) => failsIndex(job, pod))),
-      )
-    : undefined;
-  const awaitingReplacement = failed
-    ? podsAwaitingReplacement(job, pods, active, succeeded.union(failed))
-    : new Map<number, Pod>();
-  return {
-    ...base,
-    succeeded: succeeded.total,
-    indexes: {
-      previouslySucceeded,
-      succeeded,
-      ...(failed ? { failed } : {}),
-      awaitingReplacement,
-    },
-  };
+
+  const indexes = surveyIndexes(job, pods, active);
+  return { ...base, succeeded: indexes.succeeded.total, indexes };
 }

@@ -57,6 +57,9 @@ function findProblems(content: RemainingContent): Map<string, { reason: string; 
   return problems;
 }
 
+const isSameExceptForTime = (a: NamespaceCondition, b: NamespaceCondition): boolean =>
+  a.status === b.status && a.reason === b.reason && a.message === b.message;
+
 /**
  * Computes the namespace's conditions after a round of deletions. Returns undefined if they are already up to date.
  * `now` is RFC 3339.
@@ -79,9 +82,10 @@ export function conditionsAfter(
     };
     const i = next.findIndex((condition) => condition.type === type);
     const current = next[i];
+    if (current && isSameExceptForTime(current, wanted)) continue;
+
     if (!current) next.push(wanted);
     else if (current.status !== wanted.status) next[i] = wanted;
-    else if (current.reason === wanted.reason && current.message === wanted.message) continue;
     else next[i] = { ...wanted, lastTransitionTime: current.lastTransitionTime };
     changed = true;
   }

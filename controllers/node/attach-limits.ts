@@ -68,13 +68,19 @@ const EBS_LIMITS: Readonly<Record<string, string>> = {
   z1d: "26 12xlarge=25 metal=31",
 };
 
+/** The entry for instance families that `EBS_LIMITS` does not list. */
+const DEFAULT_EBS_LIMITS = "27";
+
 /** Returns an EC2 instance type's EBS volume limit, minus one attachment for the root disk. */
 export function ebsLimit(instanceType: string): number {
   const [family = "", size = ""] = instanceType.split(".");
-  const [, limitsText] = Object.entries(EBS_LIMITS).find(([families]) => families.split(" ").includes(family)) ?? [];
-  const [defaultLimit = "27", ...overrides] = limitsText?.split(" ") ?? [];
-  const override = overrides.find((entry) => entry.startsWith(`${size}=`));
-  return Math.max(1, Number(override?.slice(size.length + 1) ?? defaultLimit) - 1);
+  const familyList = Object.keys(EBS_LIMITS).find((families) => families.split(" ").includes(family));
+  const limitsText = familyList === undefined ? DEFAULT_EBS_LIMITS : EBS_LIMITS[familyList];
+
+  const [defaultLimit, ...overrides] = limitsText.split(" ");
+  const sizePrefix = `${size}=`;
+  const sizeLimit = overrides.find((entry) => entry.startsWith(sizePrefix))?.slice(sizePrefix.length);
+  return Math.max(1, Number(sizeLimit ?? defaultLimit) - 1);
 }
 
 /** The disk limits of newer GCP machine series. The first entry whose CPU count is at least the machine's applies. */
@@ -124,7 +130,9 @@ export function persistentDiskLimit(instanceType: string): number {
   const [series = "", , size = ""] = instanceType.split("-");
   const steps = /^\d+$/.test(size) ? GCP_LIMITS[series] : undefined;
   const step = steps?.find(([processors]) => Number(size) <= processors) ?? steps?.at(-1);
-  return step?.[1] ?? GCP_DEFAULT_LIMIT;
+  if (!step) return GCP_DEFAULT_LIMIT;
+  const [, disks] = step;
+  return disks;
 }
 
 /**
@@ -145,15 +153,17 @@ const AZURE_LEGACY_LIMITS: Readonly<Record<string, number>> = {
 };
 /** Disk limits of v6 and v7 of the D and E series, by CPU count. */
 const AZURE_V6_LIMITS: Readonly<Record<string, number>> = { 1: 4, 2: 8, 4: 12, 8: 24, 16: 48, 20: 48 };
+const AZURE_DEFAULT_LIMIT = 16;
 
 /** Returns an Azure VM size's data disk limit. Matches the driver's table for the common series (B, D, E, F, L). */
 export function azureDiskLimit(instanceType: string): number {
   // For example, `standard_d4ds_v5` has the series "d", the count "4", the letters "ds" and the version "5".
   const [, series = "", count = "", letters = "", version = ""] =
     /^standard_([bdefl]s?)(\d+)(?:-\d+)?([a-z]*)(?:_v(\d))?$/.exec(instanceType.toLowerCase()) ?? [];
-  if (!series) return 16;
-  if (series[0] === "d" && letters === "" && (version === "" || version === "2"))
-    return AZURE_LEGACY_LIMITS[count] ?? 16;
+  if (!series) return AZURE_DEFAULT_LIMIT;
+
+  const isLegacyDSeries = series[0] === "d" && letters === "" && (version === "" || version === "2");
+  if (isLegacyDSeries) return AZURE_LEGACY_LIMITS[count] ?? AZURE_DEFAULT_LIMIT;
   if (series[0] === "f" && version === "") return Math.min(64, Number(count) * 4);
   if (["6", "7"].includes(version) && ["d", "e"].includes(series)) return AZURE_V6_LIMITS[count] ?? 64;
   return Math.min(32, Number(count) * 2);

@@ -3,7 +3,7 @@ import type { Node, Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { keyOf, NODES, PODS, type Pod, splitKey } from "../../client/api.js";
 import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller, EventRecorder } from "../../client/component/types.js";
 import { indexByNode } from "../../client/helpers/pod-util.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
@@ -28,6 +28,78 @@ interface TimedEviction {
   isAnnounced?: boolean;
 }
 
+/** Whether a pod's update can change whether or when it is evicted. */
+function affectsEviction(pod: Pod, old: Pod): boolean {
+  const { uid, generation } = old.metadata;
+  const isReplacedOrMoved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
+  if (isReplacedOrMoved) return true;
+  return pod.metadata.generation !== generation && differ(pod.spec.tolerations, old.spec.tolerations);
+}
+
+/** Tracks the pending evictions by pod key, and records their Events. */
+class TaintEvictionSchedule {
+  private readonly evictions = new Map<string, TimedEviction>();
+
+  constructor(private readonly recorder: EventRecorder) {}
+
+  has(key: string): boolean {
+    return this.evictions.has(key);
+  }
+
+  cancelIfPodGoneOrReplaced(key: string, pod: Pod | undefined): void {
+    const scheduled = this.evictions.get(key);
+    if (scheduled && scheduled.uid !== pod?.metadata.uid) this.cancel(key);
+  }
+
+  /** Schedules, keeps or cancels a pod's eviction to match its node's taints. Returns the eviction, if any. */
+  update(key: string, pod: Pod, node: Node | undefined, now: number): TimedEviction | undefined {
+    const scheduled = this.evictions.get(key);
+    // Deleting a node neither schedules nor cancels an eviction.
+    if (!node) return scheduled;
+
+    const tolerationMs = getTolerationTime(pod, noExecuteTaints(node));
+    if (tolerationMs === undefined) {
+      this.cancel(key);
+      return undefined;
+    }
+    if (scheduled) {
+      const mustEvictEarlier = tolerationMs === 0 && scheduled.dueAt > now;
+      if (!mustEvictEarlier) return scheduled;
+      // The pod no longer tolerates the taints, so replace its future eviction with an immediate one.
+      this.cancel(key);
+    }
+
+    const eviction: TimedEviction = { uid: pod.metadata.uid, dueAt: now + tolerationMs };
+    this.evictions.set(key, eviction);
+    return eviction;
+  }
+
+  announceOnce(key: string, eviction: TimedEviction): void {
+    if (!eviction.isAnnounced) this.recordEvent(key, "Marking for deletion");
+    eviction.isAnnounced = true;
+  }
+
+  complete(key: string): void {
+    this.evictions.delete(key);
+  }
+
+  private cancel(key: string): void {
+    const wasScheduled = this.evictions.delete(key);
+    if (wasScheduled) this.recordEvent(key, "Cancelling deletion of");
+  }
+
+  /** As in upstream's emitPodDeletionEvent, the Event has no pod UID. */
+  private recordEvent(key: string, action: string): void {
+    const { namespace, name } = splitKey(key);
+    this.recorder.event(
+      { apiVersion: "v1", kind: "Pod", metadata: { namespace, name } },
+      "Normal",
+      "TaintManagerEviction",
+      `${action} Pod ${key}`,
+    );
+  }
+}
+
 /**
  * Evicts pods from nodes with NoExecute taints. A pod is deleted at once if it does not tolerate a taint, or later when
  * its toleration expires. Source: pkg/controller/tainteviction.
@@ -37,62 +109,27 @@ export const taintEvictionController: Controller = {
   start(ctx) {
     // Uses the node controller's role, like newTaintEvictionController in kube-controller-manager's core.go.
     const client = controllerClient(ctx.client, "node-controller").resource(PODS);
-    const recorder = ctx.recorder(NAME);
+    const evictions = new TaintEvictionSchedule(ctx.recorder(NAME));
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const pods: Informer<Pod> = ctx.informers.informer(PODS);
     const podsOn = indexByNode(pods);
-    const evictions = new Map<string, TimedEviction>();
 
-    /** As in upstream's emitPodDeletionEvent, the Event has no pod UID. */
-    const recordEvent = (key: string, action: string): void => {
-      const { namespace, name } = splitKey(key);
-      recorder.event(
-        { apiVersion: "v1", kind: "Pod", metadata: { namespace, name } },
-        "Normal",
-        "TaintManagerEviction",
-        `${action} Pod ${key}`,
-      );
-    };
-    const cancel = (key: string): void => {
-      if (evictions.delete(key)) recordEvent(key, "Cancelling deletion of");
-    };
-    /** Schedules, keeps or cancels a pod's eviction to match its node's taints. Returns the eviction, if any. */
-    const updateEviction = (key: string, pod: Pod, node: Node | undefined, now: number): TimedEviction | undefined => {
-      const scheduled = evictions.get(key);
-      // Deleting a node neither schedules nor cancels an eviction.
-      if (!node) return scheduled;
-      const tolerationMs = getTolerationTime(pod, noExecuteTaints(node));
-      if (tolerationMs === undefined) {
-        cancel(key);
-        return undefined;
-      }
-      if (scheduled) {
-        const mustEvictEarlier = tolerationMs === 0 && scheduled.dueAt > now;
-        if (!mustEvictEarlier) return scheduled;
-        // The pod no longer tolerates the taints, so replace its future eviction with an immediate one.
-        cancel(key);
-      }
-      const eviction: TimedEviction = { uid: pod.metadata.uid, dueAt: now + tolerationMs };
-      evictions.set(key, eviction);
-      return eviction;
-    };
     const queue = createWorkQueue(ctx, {
       name: NAME,
       workers: 8,
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const pod = pods.get(namespace, name);
-        const previous = evictions.get(key);
-        const isPodGoneOrReplaced = previous !== undefined && previous.uid !== pod?.metadata.uid;
-        if (isPodGoneOrReplaced) cancel(key);
+        evictions.cancelIfPodGoneOrReplaced(key, pod);
         if (!pod?.spec.nodeName) return undefined;
+
         const now = ctx.clock.now();
         const node = nodes.get("", pod.spec.nodeName);
-        const eviction = updateEviction(key, pod, node, now);
+        const eviction = evictions.update(key, pod, node, now);
         if (!eviction) return undefined;
         if (eviction.dueAt > now) return { requeueAfterMs: eviction.dueAt - now };
-        if (!eviction.isAnnounced) recordEvent(key, "Marking for deletion");
-        eviction.isAnnounced = true;
+
+        evictions.announceOnce(key, eviction);
         await addConditionAndDeletePod(
           client,
           pod,
@@ -100,16 +137,15 @@ export const taintEvictionController: Controller = {
           "Taint manager: deleting due to NoExecute taint",
           timestamp(now),
         );
-        evictions.delete(key);
+        evictions.complete(key);
         return undefined;
       },
     });
+
     const enqueuePod = (pod: Pod): void => {
-      if (
-        pod.spec?.nodeName &&
-        (evictions.has(keyOf(pod)) || noExecuteTaints(nodes.get("", pod.spec.nodeName)).length > 0)
-      )
-        queue.add(keyOf(pod));
+      if (!pod.spec?.nodeName) return;
+      const mayBeEvicted = evictions.has(keyOf(pod)) || noExecuteTaints(nodes.get("", pod.spec.nodeName)).length > 0;
+      if (mayBeEvicted) queue.add(keyOf(pod));
     };
     const enqueuePodsOn = (node: Node): void => {
       for (const pod of podsOn(node.metadata.name ?? "")) queue.add(keyOf(pod));
@@ -127,13 +163,7 @@ export const taintEvictionController: Controller = {
         {
           add: enqueuePod,
           update: (pod, old) => {
-            const { uid, generation } = old.metadata;
-            const isReplacedOrMoved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
-            if (
-              isReplacedOrMoved ||
-              (pod.metadata.generation !== generation && differ(pod.spec.tolerations, old.spec.tolerations))
-            )
-              enqueuePod(pod);
+            if (affectsEviction(pod, old)) enqueuePod(pod);
           },
           delete: (pod) => {
             if (evictions.has(keyOf(pod))) queue.add(keyOf(pod));

@@ -65,7 +65,8 @@ export const serviceCIDRController: Controller = {
         }
       },
     });
-    const add = (serviceCidr: ServiceCIDR): void => queue.add(serviceCidr.metadata.name ?? "");
+
+    const enqueue = (serviceCidr: ServiceCIDR): void => queue.add(serviceCidr.metadata.name ?? "");
     // An added or deleted address matters only to ServiceCIDRs that are being deleted.
     const onAddressChange = (address: IPAddress): void => {
       if (!isAllocated(address)) return;
@@ -75,10 +76,10 @@ export const serviceCIDRController: Controller = {
     const cleanups = [
       cidrs.handle({
         add(serviceCidr) {
-          add(serviceCidr);
+          enqueue(serviceCidr);
           for (const name of overlapping(serviceCidr, cidrs.list())) queue.add(name);
         },
-        update: add,
+        update: enqueue,
       }),
       addresses.handle({ canWait: true, add: onAddressChange, delete: onAddressChange }),
     ];
@@ -105,15 +106,12 @@ export async function ensureDefaultServiceCIDR(client: Client, cidrs: readonly s
     if (!isNotFound(error)) throw error;
     serviceCidr = await resources.create("", wanted);
   }
+  if (serviceCidr.metadata.deletionTimestamp) return;
+
   const conditions = serviceCidr.status?.conditions ?? [];
   const ready = conditions.find((condition) => condition.type === "Ready")?.status ?? "Unknown";
-  if (
-    serviceCidr.metadata.deletionTimestamp ||
-    ready !== "Unknown" ||
-    JSON.stringify(serviceCidr.spec?.cidrs) !== JSON.stringify(cidrs)
-  )
-    return;
-  await applyReady(client, name, MANAGER, DEFAULT_READY, now);
+  const hasExpectedRanges = JSON.stringify(serviceCidr.spec?.cidrs) === JSON.stringify(cidrs);
+  if (ready === "Unknown" && hasExpectedRanges) await applyReady(client, name, MANAGER, DEFAULT_READY, now);
 }
 
 /** Restores the default ServiceCIDR when it is gone. Part of the API server. */

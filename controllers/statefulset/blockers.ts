@@ -82,9 +82,9 @@ export function blockersForReplica(input: BlockerInput, by: Pod, nextCondemned: 
   const { replicas } = input;
   const blockers: Blocker[] = [];
   const index = indexOf(input.set, by);
-  // If the awaited pod is itself outdated, it blocks its own update.
-  if (nextPodToUpdate(input, index + 1) === by && !isPodTerminal(by))
-    blockers.push({ blocks: "update", pod: by, rule: "OrderedReady", by });
+  const blocksOwnUpdate = nextPodToUpdate(input, index + 1) === by && !isPodTerminal(by);
+  if (blocksOwnUpdate) blockers.push({ blocks: "update", pod: by, rule: "OrderedReady", by });
+
   const missing = replicas.find(isMissing);
   const outdated = nextPodToUpdate(input);
   if (missing) blockers.push({ blocks: "create", ordinal: missing.missing, rule: "OrderedReady", by });
@@ -109,31 +109,35 @@ export function blockersForScaleDown(
   return isMissing(by) ? NO_BLOCKERS : [{ blocks: "nothing", by: [by] }];
 }
 
+/** Returns the first few unavailable pods, except those that `rollout` already names. */
+function firstUnavailablePods(input: BlockerInput, rollout: Blocker | undefined): Pod[] {
+  const alreadyListed = new Set(rollout && "by" in rollout ? [rollout.by].flat() : []);
+  const unavailable: Pod[] = [];
+  for (const replica of input.replicas) {
+    if (unavailable.length === MAX_NAMED_PODS) break;
+    if (isMissing(replica) || alreadyListed.has(replica)) continue;
+    if (input.isUnavailable(replica)) unavailable.push(replica);
+  }
+  return unavailable;
+}
+
 /** Lists the blockers of a set whose scaling is not blocked. `rollout` is the blocker of the rolling update, if any. */
 export function remainingBlockers(
   input: BlockerInput,
   rollout: Blocker | undefined,
   condemned: readonly Pod[],
 ): readonly Blocker[] {
-  const { set, replicas } = input;
+  const { set } = input;
   const blockers = rollout ? [rollout] : [];
-  const alreadyListed = new Set(rollout && "by" in rollout ? [rollout.by].flat() : []);
+
   const keptAtOldRevision = outdatedPods(input).filter(
     (pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set),
   );
   if (keptAtOldRevision.length > 0)
     blockers.push({ blocks: "update", pods: keptAtOldRevision, rule: isOnDelete(set) ? "OnDelete" : "partition" });
-  const unavailable: Pod[] = [];
-  for (const replica of replicas) {
-    if (
-      unavailable.length < MAX_NAMED_PODS &&
-      !isMissing(replica) &&
-      !alreadyListed.has(replica) &&
-      input.isUnavailable(replica)
-    )
-      unavailable.push(replica);
-  }
-  if (unavailable.length === 0) unavailable.push(...condemned.slice(0, MAX_NAMED_PODS));
-  if (unavailable.length > 0) blockers.push({ blocks: "nothing", by: unavailable });
+
+  const unavailable = firstUnavailablePods(input, rollout);
+  const awaitedPods = unavailable.length > 0 ? unavailable : condemned.slice(0, MAX_NAMED_PODS);
+  if (awaitedPods.length > 0) blockers.push({ blocks: "nothing", by: awaitedPods });
   return blockers;
 }

@@ -51,6 +51,7 @@ export class Effects {
 
   private async createPod(set: StatefulSet, pod: Pod): Promise<void> {
     await this.withFailureEvent("Create", set, pod, () => this.createClaims(set, pod));
+
     let failure: unknown;
     try {
       await this.deps.pods.create(set.metadata.namespace ?? "", pod);
@@ -59,6 +60,8 @@ export class Effects {
       if (isAlreadyExists(error)) throw error;
       failure = error;
     }
+
+    // The claims' owners are set even if the pod could not be created.
     await this.withFailureEvent("Update", set, pod, () => this.setClaimOwners(set, pod));
     this.recordPodEvent("Create", set, pod, failure);
     if (failure) throw failure;
@@ -97,6 +100,7 @@ export class Effects {
         if (existing.metadata.deletionTimestamp) errors.push(new Error(`pvc ${name} is being deleted`));
         continue;
       }
+
       let failure: unknown;
       try {
         await this.deps.claims.create(namespace, claim);
@@ -106,6 +110,7 @@ export class Effects {
       }
       if (!failure || !isAlreadyExists(failure)) this.recordClaimEvent(set, pod, name, failure);
     }
+
     const failure = aggregate(errors);
     if (failure) throw failure;
   }
@@ -154,14 +159,10 @@ export class Effects {
 
   private recordClaimEvent(set: StatefulSet, pod: Pod, claim: string, error?: unknown): void {
     const podDescription = `Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
-    this.emit(
-      "Create",
-      set,
-      error,
-      error
-        ? `Create Claim ${claim} for ${podDescription} failed error: ${errorMessage(error)}`
-        : `Create Claim ${claim} ${podDescription} success`,
-    );
+    const message = error
+      ? `Create Claim ${claim} for ${podDescription} failed error: ${errorMessage(error)}`
+      : `Create Claim ${claim} ${podDescription} success`;
+    this.emit("Create", set, error, message);
   }
 
   private emit(verb: WriteVerb, set: StatefulSet, error: unknown, message: string): void {

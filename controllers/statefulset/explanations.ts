@@ -10,7 +10,7 @@ import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
 import { type Blocker, isMissing, MAX_NAMED_PODS, type StatefulSetReplica } from "./blockers.js";
-import { claimNames, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
+import { claimNames, inRange, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
 import type { ReplicaCounts } from "./status.js";
 
@@ -32,6 +32,8 @@ const setRef = (set: StatefulSet): NamedObject => ({
   namespace: set.metadata.namespace,
   name: set.metadata.name ?? "",
 });
+const claimRefs = (set: StatefulSet, ordinal: number): NamedObject[] =>
+  claimNames(set, ordinal).map((name) => ({ kind: "PersistentVolumeClaim", namespace: set.metadata.namespace, name }));
 
 /** The state of a pod for which a step is blocked or has failed. */
 const STATES: Readonly<Record<StatefulSetStep["do"], Phrase>> = {
@@ -146,16 +148,15 @@ const partitionRule = (set: StatefulSet): Pick<DecisionStatement, "rule" | "unbl
 });
 
 function explainPendingPods(set: StatefulSet, blockedBy: readonly Pod[], counts: ReplicaCounts): DecisionStatement {
-  const causes = blockedBy.map((pod) => explainUnavailability(set, pod));
-  const areAllScaledAway = blockedBy.every(
-    (pod) => ordinalOf(pod) < startOrdinal(set) || ordinalOf(pod) >= startOrdinal(set) + replicasOf(set),
-  );
-  const next = causes.find((cause) => cause.next)?.next;
+  const areAllScaledAway = blockedBy.every((pod) => !inRange(set, ordinalOf(pod)));
   const state = areAllScaledAway
     ? say`is not down to ${replicasOf(set)} pods`
     : say`has ${counts.availableReplicas} of ${replicasOf(set)} pods available`;
   if (blockedBy.every(isPodActive))
     return { about: setRef(set), state, ...explainUnavailablePods(blockedBy, set.spec.minReadySeconds ?? 0) };
+
+  const causes = blockedBy.map((pod) => explainUnavailability(set, pod));
+  const next = causes.find((cause) => cause.next)?.next;
   return {
     about: setRef(set),
     state,
@@ -176,11 +177,7 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
         state: STATES.create,
         because: say`a claim of the earlier ${name} still exists, and is deleted first`,
         rule: "persistentVolumeClaimRetentionPolicy whenScaled: Delete",
-        waitsFor: claimNames(set, blocker.ordinal).map((claim) => ({
-          kind: "PersistentVolumeClaim",
-          namespace: set.metadata.namespace,
-          name: claim,
-        })),
+        waitsFor: claimRefs(set, blocker.ordinal),
         unblocks: say`the claim is gone`,
       };
     }
@@ -194,13 +191,9 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
       );
     case "update":
       if (!("pod" in blocker)) return explainPartialUpdate(set, blocker.pods, blocker.rule);
-      if (blocker.pod !== blocker.by)
-        return explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule);
-      // The pod blocks its own update. If it is Ready, it only has to wait for minReadySeconds; otherwise the rollout
-      // is stuck.
-      return isPodReady(blocker.pod)
-        ? explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule)
-        : explainStuckRollout(set, blocker.pod);
+      // A pod that blocks its own update is stuck, unless it is Ready and only has to wait for minReadySeconds.
+      if (blocker.pod === blocker.by && !isPodReady(blocker.pod)) return explainStuckRollout(set, blocker.pod);
+      return explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule);
     case "budget":
       return explainExhaustedBudget(set, blocker);
     case "nothing":
@@ -210,16 +203,12 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
 
 function explainFailure(set: StatefulSet, { step, error }: StepFailure): DecisionStatement {
   const name = step.do === "create" ? podName(set, step.ordinal) : (step.pod.metadata.name ?? "");
-  const claims = claimNames(set, step.do === "create" ? step.ordinal : ordinalOf(step.pod));
+  const ordinal = step.do === "create" ? step.ordinal : ordinalOf(step.pod);
   return {
     about: podRef(set, name),
     state: STATES[step.do],
     because: verbatim(errorMessage(error)),
-    waitsFor: claims.map((claim) => ({
-      kind: "PersistentVolumeClaim",
-      namespace: set.metadata.namespace,
-      name: claim,
-    })),
+    waitsFor: claimRefs(set, ordinal),
     unblocks: isAlreadyExists(error)
       ? say`the pod with that name, which the StatefulSet does not own, is gone`
       : adviceForRejectedWrite(error),
@@ -240,6 +229,54 @@ export const explainStatefulSet = (
         ...blockers.map((blocker) => explainBlocker(set, blocker, counts)),
       ];
 
+const findPodStatement = (
+  statements: readonly DecisionStatement[],
+  wantedState: Phrase,
+): DecisionStatement | undefined =>
+  statements.find(({ state, about }) => state === wantedState && about.kind === "Pod");
+
+function explainMissingPod(
+  set: StatefulSet,
+  name: string,
+  statements: readonly DecisionStatement[],
+): readonly DecisionStatement[] {
+  const firstBlocked = findPodStatement(statements, STATES.create);
+  if (!firstBlocked) return [];
+  return [
+    {
+      ...firstBlocked,
+      of: setRef(set),
+      about: podRef(set, name),
+      because: say`${firstBlocked.because}, and ${firstBlocked.about.name} comes first`,
+    },
+  ];
+}
+
+function explainOutdatedPod(
+  set: StatefulSet,
+  name: string,
+  ordinal: number,
+  statements: readonly DecisionStatement[],
+): readonly DecisionStatement[] {
+  const notUpdated = { of: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
+  if (set.spec.updateStrategy?.type === "OnDelete")
+    return [{ ...notUpdated, because: say`it is at an old revision`, ...onDeleteRule(say`you delete it`) }];
+  const index = ordinal - startOrdinal(set);
+  if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
+    return [{ ...notUpdated, because: say`it is at an old revision`, ...partitionRule(set) }];
+
+  const firstBlocked = findPodStatement(statements, NOT_UPDATED);
+  if (!firstBlocked) return [];
+  const blocksItself = firstBlocked.waitsFor?.[0]?.name === firstBlocked.about.name;
+  return [
+    {
+      ...firstBlocked,
+      ...notUpdated,
+      because: blocksItself ? say`${firstBlocked.about.name} is not Ready` : firstBlocked.because,
+    },
+  ];
+}
+
 /**
  * Explains a pod that is queued behind another blocked pod, or kept at an old revision. The StatefulSet's `statements`
  * name only the first blocked pod, so a later pod gets an adapted copy of that statement. `pod` is undefined if the pod
@@ -252,41 +289,12 @@ export function explainPod(
   pod: Pod | undefined,
   statements: readonly DecisionStatement[],
 ): readonly DecisionStatement[] {
-  if (statements.some(({ about }) => about.kind === "Pod" && about.name === name)) return [];
-  const index = ordinal - startOrdinal(set);
-  if (index < 0 || index >= replicasOf(set)) return [];
-  if (!pod) {
-    const firstBlocked = statements.find(({ state, about }) => state === STATES.create && about.kind === "Pod");
-    if (!firstBlocked) return [];
-    return [
-      {
-        ...firstBlocked,
-        of: setRef(set),
-        about: podRef(set, name),
-        because: say`${firstBlocked.because}, and ${firstBlocked.about.name} comes first`,
-      },
-    ];
-  }
+  const isAlreadyExplained = statements.some(({ about }) => about.kind === "Pod" && about.name === name);
+  if (isAlreadyExplained || !inRange(set, ordinal)) return [];
+  if (!pod) return explainMissingPod(set, name, statements);
+
   const { updateRevision } = set.status ?? {};
-  if (
-    updateRevision === undefined ||
-    pod.metadata.labels?.["controller-revision-hash"] === updateRevision ||
-    isTerminating(pod)
-  )
-    return [];
-  const notUpdated = { of: setRef(set), about: podRef(set, name), state: NOT_UPDATED };
-  if (set.spec.updateStrategy?.type === "OnDelete")
-    return [{ ...notUpdated, because: say`it is at an old revision`, ...onDeleteRule(say`you delete it`) }];
-  if (index < (set.spec.updateStrategy?.rollingUpdate?.partition ?? 0))
-    return [{ ...notUpdated, because: say`it is at an old revision`, ...partitionRule(set) }];
-  const firstBlocked = statements.find(({ state, about }) => state === notUpdated.state && about.kind === "Pod");
-  if (!firstBlocked) return [];
-  const blocksItself = firstBlocked.waitsFor?.[0]?.name === firstBlocked.about.name;
-  return [
-    {
-      ...firstBlocked,
-      ...notUpdated,
-      because: blocksItself ? say`${firstBlocked.about.name} is not Ready` : firstBlocked.because,
-    },
-  ];
+  const isOutdated =
+    updateRevision !== undefined && pod.metadata.labels?.["controller-revision-hash"] !== updateRevision;
+  return isOutdated && !isTerminating(pod) ? explainOutdatedPod(set, name, ordinal, statements) : [];
 }

@@ -21,6 +21,8 @@ const ASCII_ZERO = 0x30;
 const ASCII_NINE = 0x39;
 const ASCII_DASH = 0x2d;
 
+const isDigitCode = (code: number): boolean => code >= ASCII_ZERO && code <= ASCII_NINE;
+
 /** Splits a pod's name into the set's name and the ordinal; the ordinal is -1 when there is none. */
 export function parentAndOrdinal(podName: string): { parent: string; ordinal: number } {
   const start = ordinalOffset(podName);
@@ -33,9 +35,11 @@ export function parentAndOrdinal(podName: string): { parent: string; ordinal: nu
  * codes for speed, because every sync calls it for every pod.
  */
 function ordinalOffset(podName: string): number {
-  let i = podName.length;
-  while (i > 0 && podName.charCodeAt(i - 1) >= ASCII_ZERO && podName.charCodeAt(i - 1) <= ASCII_NINE) i--;
-  return i < podName.length && i > 0 && podName.charCodeAt(i - 1) === ASCII_DASH ? i : -1;
+  let start = podName.length;
+  while (start > 0 && isDigitCode(podName.charCodeAt(start - 1))) start--;
+  const endsInDigits = start < podName.length;
+  const followsDash = start > 0 && podName.charCodeAt(start - 1) === ASCII_DASH;
+  return endsInDigits && followsDash ? start : -1;
 }
 
 function ordinalAt(podName: string, start: number): number {
@@ -43,17 +47,20 @@ function ordinalAt(podName: string, start: number): number {
   return ordinal <= MAX_INT32 ? ordinal : -1;
 }
 
+/** Returns -1 if the pod's name has no valid ordinal. */
 export function ordinalOf(pod: Pod): number {
   const name = pod.metadata.name ?? "";
   const start = ordinalOffset(name);
   return start < 0 ? -1 : ordinalAt(name, start);
 }
+
 /** Whether the pod's name has the form `<set name>-<digits>`. */
 export function isMemberOf(set: StatefulSet, pod: Pod): boolean {
   const name = pod.metadata.name ?? "";
-  const start = ordinalOffset(name);
-  return start === (set.metadata.name ?? "").length + 1 && name.startsWith(set.metadata.name ?? "");
+  const setName = set.metadata.name ?? "";
+  return ordinalOffset(name) === setName.length + 1 && name.startsWith(setName);
 }
+
 export const startOrdinal = (set: StatefulSet): number => set.spec.ordinals?.start ?? 0;
 export const replicasOf = (set: StatefulSet): number => set.spec.replicas ?? 1;
 /** Whether the ordinal belongs to the set's replicas. */

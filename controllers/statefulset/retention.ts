@@ -38,14 +38,11 @@ export const deletesWhenScaled = (set: StatefulSet): boolean =>
  */
 export function hasUnexpectedController(claim: PersistentVolumeClaim, set: StatefulSet, pod: Pod): boolean {
   if (!deletesWhenDeleted(set) && !deletesWhenScaled(set)) return false;
-  for (const ref of refsOf(claim)) {
-    if (refersTo(ref, set, STATEFUL_SET)) {
-      if (ref.uid !== uidOf(set)) return true;
-    } else if (refersTo(ref, pod, POD)) {
-      if (ref.uid !== uidOf(pod)) return true;
-    } else if (ref.controller) return true;
-  }
-  return false;
+  return refsOf(claim).some((ref) => {
+    if (refersTo(ref, set, STATEFUL_SET)) return ref.uid !== uidOf(set);
+    if (refersTo(ref, pod, POD)) return ref.uid !== uidOf(pod);
+    return ref.controller;
+  });
 }
 
 /**

@@ -29,14 +29,17 @@ const isTerminal = (migration: StorageVersionMigration): boolean =>
 export function nextStep(migrations: readonly StorageVersionMigration[]): MigrationStep | undefined {
   const active = migrations.find((migration) => hasMigrationState(migration, "Running"));
   if (active) return { action: isTerminal(active) ? "finish" : "migrate", migration: active };
+
   const sortKey = ({ metadata }: StorageVersionMigration): string => `${metadata.creationTimestamp} ${metadata.name}`;
   const [oldest] = migrations
     .filter((migration) => !isTerminal(migration))
     .sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
+  if (!oldest) return undefined;
+
   // If a client has set the Running condition to False, the migration does not start. Upstream never overwrites that
   // condition either.
-  const hasRunningCondition = oldest?.status?.conditions?.some(({ type }) => type === "Running");
-  return oldest && !hasRunningCondition ? { action: "start", migration: oldest } : undefined;
+  const hasRunningCondition = oldest.status?.conditions?.some(({ type }) => type === "Running");
+  return hasRunningCondition ? undefined : { action: "start", migration: oldest };
 }
 
 export function runningCondition(remaining = 0, total = 0, transientError?: string): MigrationCondition {
@@ -110,9 +113,9 @@ export function crdStatusAtFinish(
   const result = isUnchanged
     ? "and the stored versions have been updated"
     : "but the stored versions have not been updated due to a generation mismatch";
-  const [reason, message] = hasMigrationState(migration, "Succeeded")
-    ? ["MigrationSucceeded", `The migration has succeeded ${result}`]
-    : ["MigrationFailed", "The migration has failed"];
+  const hasSucceeded = hasMigrationState(migration, "Succeeded");
+  const reason = hasSucceeded ? "MigrationSucceeded" : "MigrationFailed";
+  const message = hasSucceeded ? `The migration has succeeded ${result}` : "The migration has failed";
   return {
     condition: { type: STORAGE_MIGRATING, status: "False", reason, message },
     ...(isUnchanged && { storedVersions: spec.versions?.filter(({ storage }) => storage).map(({ name }) => name) }),

@@ -11,6 +11,8 @@ const OPCODE_QUERY = 0;
 const OPCODE_NOTIFY = 4;
 /** The bit position of the opcode in the header's flags. */
 const OPCODE_SHIFT = 11;
+/** The header holds only the low four bits of the response code. */
+const MAX_HEADER_RCODE = 0x0f;
 const MIN_UDP_BYTES = 512;
 /** The response size in bytes above which names are compressed, to help the response fit into one packet. */
 const COMPRESSION_THRESHOLD: Readonly<Record<Transport, number>> = { udp4: 1480, udp6: 1220, tcp: MAX_MESSAGE };
@@ -69,18 +71,21 @@ export function parseQuery(bytes: Buffer, transport: Transport, anyClass = false
   if (!header || header.flags & FLAG.qr) return undefined;
   const opcode = opcodeOf(header);
   if (opcode !== OPCODE_QUERY && opcode !== OPCODE_NOTIFY) return { reply: encodeRejection(header, RCODE.NOTIMP) };
+
   const [questions, answers, authorities, additionals] = header.counts;
   if (questions !== 1 || answers > 1 || authorities > 1 || additionals > 2)
     return { reply: encodeRejection(header, RCODE.FORMERR) };
   const body = readBody(bytes, header);
   if (body.malformed) return { reply: encodeRejection(header, RCODE.FORMERR, body.question) };
+
   const limit = transport === "tcp" ? MAX_MESSAGE : Math.max(MIN_UDP_BYTES, body.edns?.size ?? 0);
   const compressAbove = COMPRESSION_THRESHOLD[transport];
   const replyWith = (message: DnsMessage): Incoming => ({ reply: encode(message, limit, compressAbove) });
   const { question, edns } = body;
   if (!question) return replyWith(buildReply(header, body, RCODE.SERVFAIL));
   if (question.class !== CLASS_IN && !anyClass) return replyWith(buildReply(header, body, RCODE.REFUSED));
-  if (edns && edns.ttl & EDNS_VERSION_MASK)
+  const hasUnsupportedEdnsVersion = edns && (edns.ttl & EDNS_VERSION_MASK) !== 0;
+  if (hasUnsupportedEdnsVersion)
     return replyWith(buildReply(header, body, RCODE.NOERROR, { edns: { size: 0, ttl: BADVERS } }));
   return { query: { header, question, edns, limit, compressAbove } };
 }
@@ -91,8 +96,7 @@ export function encodeResponse(
   answer: DnsAnswer,
 ): Buffer {
   const { answers, authorities, additionals, rcode, options } = answer;
-  // The header holds only the low four bits of the response code.
-  const message = buildReply(header, { question, edns, malformed: false }, rcode & 15, {
+  const message = buildReply(header, { question, edns, malformed: false }, rcode & MAX_HEADER_RCODE, {
     answers,
     authorities,
     additionals,
@@ -100,12 +104,11 @@ export function encodeResponse(
   const bits =
     (answer.aa ? FLAG.aa : 0) | (answer.ra ? FLAG.ra : 0) | (answer.ad ? FLAG.ad : 0) | (answer.tc ? FLAG.tc : 0);
   const flags = message.flags | bits;
-  if (!message.edns || (rcode < 16 && !options)) return encode({ ...message, flags }, limit, compressAbove);
+  const hasEdnsContent = rcode > MAX_HEADER_RCODE || options !== undefined;
+  if (!message.edns || !hasEdnsContent) return encode({ ...message, flags }, limit, compressAbove);
+
   // A response code above 15 does not fit in the header. Its upper 8 bits go into the top byte of the EDNS record's TTL
   // field (RFC 6891, section 6.1.3).
-  return encode(
-    { ...message, flags, edns: { ...message.edns, ttl: message.edns.ttl + (rcode >> 4) * 0x1000000, options } },
-    limit,
-    compressAbove,
-  );
+  const ttl = message.edns.ttl + (rcode >> 4) * 0x1000000;
+  return encode({ ...message, flags, edns: { ...message.edns, ttl, options } }, limit, compressAbove);
 }

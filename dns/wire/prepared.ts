@@ -3,7 +3,7 @@
  * patch and shuffle them without encoding again.
  */
 import { HEADER_SIZE } from "./reader.js";
-import { TYPE } from "./records.js";
+import { FLAG, TYPE } from "./records.js";
 
 /** The boundaries of consecutive records that may be shuffled: the start offset of each, then the end of the last. */
 type RecordRun = readonly number[];
@@ -23,13 +23,16 @@ export interface ReusableAnswer {
 const POINTER_TO_QUESTION = 0xc000 | HEADER_SIZE;
 /** A length byte with these two bits set starts a compression pointer. */
 const POINTER = 0xc0;
+const FLAGS_OFFSET = 2;
 /** The header offset of the 16-bit record counts of the answer, authority and additional sections. */
 const RECORD_COUNTS_OFFSET = 6;
+const RECORD_SECTION_COUNT = 3;
 const TYPE_AND_CLASS_BYTES = 4;
 /** Byte offsets in a record, from the end of its name. */
 const FIELD_OFFSET = { ttl: 4, dataLength: 8, data: 10 } as const;
 
 interface RecordPosition {
+  /** 0 for the answer section, 1 for the authority section and 2 for the additional section. */
   readonly section: number;
   readonly at: number;
   /** The offset just past the record's name, where its type, class, TTL, length and data begin. */
@@ -55,9 +58,11 @@ function skipName(bytes: Buffer, offset: number): readonly [end: number, pointsT
 /** The positions of all records in an answer. */
 function recordPositions(bytes: Buffer): readonly RecordPosition[] {
   const positions: RecordPosition[] = [];
-  let offset = skipName(bytes, HEADER_SIZE)[0] + TYPE_AND_CLASS_BYTES;
-  for (let section = 0; section < 3; section++) {
-    for (let i = bytes.readUInt16BE(RECORD_COUNTS_OFFSET + 2 * section); i > 0; i--) {
+  const [questionNameEnd] = skipName(bytes, HEADER_SIZE);
+  let offset = questionNameEnd + TYPE_AND_CLASS_BYTES;
+  for (let section = 0; section < RECORD_SECTION_COUNT; section++) {
+    const recordCount = bytes.readUInt16BE(RECORD_COUNTS_OFFSET + 2 * section);
+    for (let i = 0; i < recordCount; i++) {
       const [fieldsStart, pointsToRecord] = skipName(bytes, offset);
       const end = fieldsStart + FIELD_OFFSET.data + bytes.readUInt16BE(fieldsStart + FIELD_OFFSET.dataLength);
       positions.push({ section, at: offset, fieldsStart, type: bytes.readUInt16BE(fieldsStart), end, pointsToRecord });
@@ -73,19 +78,23 @@ function recordPositions(bytes: Buffer): readonly RecordPosition[] {
  */
 function findAddressRuns(positions: readonly RecordPosition[]): readonly RecordRun[] | undefined {
   if (positions.some(({ pointsToRecord }) => pointsToRecord)) return undefined;
+
   const runs: RecordRun[] = [];
   let run: number[] = [];
   let runSection: number | undefined;
   for (const { section, type, at: offset, end } of positions) {
-    const isAddress = type === TYPE.A || type === TYPE.AAAA;
-    if (!isAddress || section !== runSection) {
+    if (type !== TYPE.A && type !== TYPE.AAAA) {
+      runSection = undefined;
+    } else if (section === runSection) {
+      run.push(end);
+    } else {
+      run = [offset, end];
+      runSection = section;
       runs.push(run);
-      run = isAddress ? [offset] : [];
-      runSection = isAddress ? section : undefined;
     }
-    if (isAddress) run.push(end);
   }
-  return [...runs, run].filter((offsets) => offsets.length > 2);
+  // A run with only two boundaries is a single record.
+  return runs.filter((boundaries) => boundaries.length > 2);
 }
 
 /**
@@ -96,17 +105,32 @@ export function prepare(
   answer: Buffer,
   { shuffle, ages }: { readonly shuffle: boolean; readonly ages: boolean },
 ): ReusableAnswer | undefined {
-  // Test the header's TC flag.
-  const truncated = (answer[2] & 0x02) !== 0;
+  const isTruncated = (answer.readUInt16BE(FLAGS_OFFSET) & FLAG.tc) !== 0;
   // A truncated answer cannot be reshuffled, because the order determines which records were dropped.
-  if (shuffle && truncated) return undefined;
+  if (shuffle && isTruncated) return undefined;
+
   const positions = shuffle || ages ? recordPositions(answer) : [];
   const runs = shuffle ? findAddressRuns(positions) : [];
+  if (!runs) return undefined;
+
   const ttlOffsets = ages
     ? positions.filter(({ type }) => type !== TYPE.OPT).map(({ fieldsStart }) => fieldsStart + FIELD_OFFSET.ttl)
     : [];
   // Copy the buffer, because reuse rewrites its TTLs while the first response may still be waiting to be sent.
-  return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttlOffsets };
+  return { bytes: ages ? Buffer.from(answer) : answer, runs, ttlOffsets };
+}
+
+/** Copies the records of a run from `bytes` to the same area of `answer`, in random order (Fisher-Yates). */
+function copyShuffled(run: RecordRun, bytes: Buffer, answer: Buffer, random: () => number): void {
+  const unpicked = Array.from({ length: run.length - 1 }, (_, i) => i);
+  let offset = run[0];
+  for (let remaining = unpicked.length; remaining > 0; remaining--) {
+    const pick = remaining === 1 ? 0 : Math.floor(random() * remaining);
+    const index = unpicked[pick];
+    unpicked[pick] = unpicked[remaining - 1];
+    bytes.copy(answer, offset, run[index], run[index + 1]);
+    offset += run[index + 1] - run[index];
+  }
 }
 
 /**
@@ -126,17 +150,6 @@ export function reuseAnswer(
   // Copy the query's two-byte ID.
   answer[0] = query[0];
   answer[1] = query[1];
-  // Rewrite each run in random order (Fisher-Yates).
-  for (const run of runs) {
-    const unpicked = Array.from({ length: run.length - 1 }, (_, i) => i);
-    let offset = run[0];
-    for (let remaining = unpicked.length; remaining > 0; remaining--) {
-      const pick = remaining === 1 ? 0 : Math.floor(random() * remaining);
-      const index = unpicked[pick];
-      unpicked[pick] = unpicked[remaining - 1];
-      bytes.copy(answer, offset, run[index], run[index + 1]);
-      offset += run[index + 1] - run[index];
-    }
-  }
+  for (const run of runs) copyShuffled(run, bytes, answer, random);
   return answer;
 }

@@ -46,31 +46,40 @@ function parseNumber(word: string, max: number, type: string): number {
   return Number(word);
 }
 
+function expectValueCount(type: string, words: readonly string[], expected: number): void {
+  if (words.length !== expected)
+    throw new Error(`${type} needs ${expected} value${expected === 1 ? "" : "s"}, not ${words.length}`);
+}
+
+function parseAddressData(
+  type: string,
+  typeCode: typeof TYPE.A | typeof TYPE.AAAA,
+  words: readonly string[],
+): RecordData {
+  expectValueCount(type, words, 1);
+  const address = parseAddress(words[0]);
+  const expectedFamily = typeCode === TYPE.A ? 4 : 6;
+  if (!address || address.family !== expectedFamily)
+    throw new Error(`bad ${type} ${type}: ${JSON.stringify(words[0])}`);
+  return { type: typeCode, address };
+}
+
+function parseTextData(words: readonly string[]): RecordData {
+  // Split long texts into strings of at most MAX_TEXT characters.
+  const texts = words.map(unescapeText).flatMap((text) => text.match(new RegExp(`.{1,${MAX_TEXT}}`, "gs")) ?? [""]);
+  if (texts.length === 0) throw new Error("TXT needs a text");
+  return { type: TYPE.TXT, texts };
+}
+
 function parseRecordData(type: string, words: readonly string[]): RecordData {
   const typeCode = typeNumber(type);
   if (typeCode === undefined) throw new Error(`unknown RR type ${JSON.stringify(type)}`);
-  const expectCount = (expected: number): void => {
-    if (words.length !== expected)
-      throw new Error(`${type} needs ${expected} value${expected === 1 ? "" : "s"}, not ${words.length}`);
-  };
-  if (typeCode === TYPE.A || typeCode === TYPE.AAAA) {
-    expectCount(1);
-    const address = parseAddress(words[0]);
-    const isIPv4Mapped = typeCode === TYPE.AAAA && address?.family === 4 && words[0].includes(":");
-    const expectedFamily = typeCode === TYPE.A ? 4 : 6;
-    if (!address || address.family !== expectedFamily || isIPv4Mapped)
-      throw new Error(`bad ${type} ${type}: ${JSON.stringify(words[0])}`);
-    return { type: typeCode, address };
-  }
-  if (typeCode === TYPE.TXT) {
-    // Split long texts into strings of at most MAX_TEXT characters.
-    const texts = words.map(unescapeText).flatMap((text) => text.match(new RegExp(`.{1,${MAX_TEXT}}`, "gs")) ?? [""]);
-    if (texts.length === 0) throw new Error("TXT needs a text");
-    return { type: typeCode, texts };
-  }
-  if (!FIELDS[typeCode]) throw new Error(`records of type ${type} are not supported`);
+  if (typeCode === TYPE.A || typeCode === TYPE.AAAA) return parseAddressData(type, typeCode, words);
+  if (typeCode === TYPE.TXT) return parseTextData(words);
+
   const fields = FIELDS[typeCode];
-  expectCount(fields.length);
+  if (!fields) throw new Error(`records of type ${type} are not supported`);
+  expectValueCount(type, words, fields.length);
   const values = fields.map(([field, kind], i) => [
     field,
     kind === "name" ? withoutTrailingDot(words[i]) : parseNumber(words[i], MAX_VALUE[kind], type),
@@ -87,6 +96,7 @@ export function parseRecord(text: string): ResourceRecord {
   if (words.length === 0) throw new Error("no record");
   // A name without a trailing dot is relative to the root zone, so the dot makes no difference.
   const name = withoutTrailingDot(words[0].text);
+
   let ttl = DEFAULT_TTL;
   let recordClass = CLASS_IN;
   let index = 1;
@@ -98,6 +108,7 @@ export function parseRecord(text: string): ResourceRecord {
     else if (classCode !== undefined) recordClass = classCode;
     else break;
   }
+
   const type = words[index];
   if (!type) throw new Error(`no type of record: ${JSON.stringify(text)}`);
   const values = words.slice(index + 1).map((word) => word.text);

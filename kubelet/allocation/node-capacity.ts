@@ -42,20 +42,14 @@ export const ANY_ADDRESS = "0.0.0.0";
 /** Source: pkg/scheduler/util GetHostPorts. */
 export function hostPorts({ spec }: Pod): HostPortMapping[] {
   const containers: Container[] = [...(spec?.containers ?? []), ...(spec?.initContainers ?? []).filter(isSidecar)];
-  return containers.flatMap((container) =>
-    (container.ports ?? []).flatMap((port) =>
-      port.hostPort
-        ? [
-            {
-              ip: port.hostIP || ANY_ADDRESS,
-              protocol: port.protocol || "TCP",
-              port: port.hostPort,
-              containerPort: port.containerPort,
-            },
-          ]
-        : [],
-    ),
-  );
+  const mappings: HostPortMapping[] = [];
+  for (const container of containers) {
+    for (const { hostIP, protocol, hostPort, containerPort } of container.ports ?? []) {
+      if (!hostPort) continue;
+      mappings.push({ ip: hostIP || ANY_ADDRESS, protocol: protocol || "TCP", port: hostPort, containerPort });
+    }
+  }
+  return mappings;
 }
 
 export function computePodDemand(pod: Pod): PodDemand {
@@ -116,9 +110,11 @@ export class NodeCapacity {
   /** Whether no other pod uses any of the ports. */
   arePortsFree(uid: string, ports: readonly HostPortMapping[]): boolean {
     if (ports.length === 0) return true;
-    return ![...this.portsByPod].some(
-      ([owner, taken]) => owner !== uid && taken.some((a) => ports.some((b) => conflicts(a, b))),
-    );
+    for (const [owner, takenPorts] of this.portsByPod) {
+      if (owner === uid) continue;
+      if (takenPorts.some((taken) => ports.some((wanted) => conflicts(taken, wanted)))) return false;
+    }
+    return true;
   }
 
   private totalRequested(name: string): number {

@@ -132,167 +132,183 @@ interface PendingResize {
 
 const toCondition = ({ due: _, ...condition }: NonNullable<Resize["progress"]>): PodCondition => condition;
 
-export function createResizing({ pace, now, allocate }: ResizingOptions): Resizing {
-  const resizes = new WeakMap<PodRuntime, Resize>();
+/** Records that the node has allocated the pod's new resources. The containers get them after a delay. */
+function startResize(pod: Pod, resize: Resize, { now, pace }: ResizingOptions): PodEvent[] {
+  const generation = pod.metadata.generation ?? 0;
+  delete resize.pending;
+  resize.allocated = readRequestedAllocation(pod);
+  resize.progress = {
+    ...resizeCondition(IN_PROGRESS, undefined, timestamp(now()), generation),
+    due: now() + atPace(RESIZE_DURATION, pace),
+  };
+  return [{ type: "Normal", reason: "ResizeStarted", message: resizeMessage("Pod resize started", pod, generation) }];
+}
+
+/** Applies the allocated resources to the containers, and restarts those whose resize policy requires it. */
+function applyResize(pod: Pod, runtime: PodRuntime, resize: Resize, now: () => number): PodEvent[] {
+  const events: PodEvent[] = [];
+  for (const container of runtime.containers) {
+    const from = resize.actual.get(container.spec.name);
+    const to = resize.allocated.get(container.spec.name);
+    if (!to) continue;
+    if (needsRestart(container.spec, from, to)) events.push(...restartForResize(container, timestamp(now())));
+    setResources(container, to);
+  }
+
+  const generation = resize.progress?.observedGeneration ?? 0;
+  resize.actual = resize.allocated;
+  delete resize.progress;
+  const message = resizeMessage("Pod resize completed", withAllocation(pod, resize.allocated), generation);
+  return [...events, { type: "Normal", reason: "ResizeCompleted", message }];
+}
+
+/** Sums the limits and the requests of a pod. Omits a list that is empty. */
+function totalPodResources(pod: Pod): ResourceRequirements {
+  const limits = podRequirements(pod, "limits");
+  const requests = podRequirements(pod, "requests");
+  return {
+    ...(Object.keys(limits).length > 0 ? { limits } : {}),
+    ...(Object.keys(requests).length > 0 ? { requests } : {}),
+  };
+}
+
+class PodResizeManager implements Resizing {
+  private readonly resizes = new WeakMap<PodRuntime, Resize>();
   /** Deferred resizes, by pod UID. */
-  const deferredResizes = new Map<string, PendingResize>();
+  private readonly deferredResizes = new Map<string, PendingResize>();
+
+  constructor(private readonly options: ResizingOptions) {}
+
+  recover(pod: Pod, runtime: PodRuntime): void {
+    const allocated = readAllocationFromStatus(pod);
+    const pending = podCondition(pod, PENDING);
+    const progress = podCondition(pod, IN_PROGRESS);
+    if (!pending && !progress && isSameAllocation(allocated, readRequestedAllocation(pod))) return;
+
+    this.resizes.set(runtime, {
+      allocated,
+      actual: allocated,
+      ...(pending ? { pending } : {}),
+      ...(progress ? { progress: { ...progress, due: this.options.now() } } : {}),
+    });
+    for (const container of runtime.containers) setResources(container, allocated.get(container.spec.name));
+    // This makes `isDue` true, so that the pod is synced.
+    delete runtime.generation;
+  }
+
+  isDue(pod: Pod, runtime: PodRuntime): boolean {
+    return runtime.generation !== pod.metadata.generation || this.deferredResizes.has(runtime.uid);
+  }
+
+  sync(pod: Pod, runtime: PodRuntime): { readonly pod: Pod; readonly events: PodEvent[] } {
+    const resize = this.resizes.get(runtime);
+    const allocated = resize?.allocated ?? readRunningAllocation(pod, runtime);
+    if (isSameAllocation(readRequestedAllocation(pod), allocated)) {
+      // The pod already has what its spec asks for, so cancel any deferred resize.
+      if (resize?.pending) runtime.dirty = true;
+      delete resize?.pending;
+      this.deferredResizes.delete(runtime.uid);
+      return { pod: resize ? withAllocation(pod, resize.actual) : pod, events: [] };
+    }
+    if (runtime.terminated || pod.metadata.deletionTimestamp)
+      return { pod: withAllocation(pod, allocated), events: [] };
+
+    const activeResize = resize ?? { allocated, actual: allocated };
+    this.resizes.set(runtime, activeResize);
+    const events = this.allocateOrDefer(pod, activeResize);
+    if (events.length > 0) runtime.dirty = true;
+    return { pod: withAllocation(pod, activeResize.actual), events };
+  }
 
   /**
    * Starts a resize if the node has room for it, and defers it otherwise. Returns the Events to record. Source:
    * handlePodResourcesResize.
    */
-  const allocateOrDefer = (pod: Pod, resize: Resize): PodEvent[] => {
+  private allocateOrDefer(pod: Pod, resize: Resize): PodEvent[] {
+    const rejection = this.options.allocate(pod);
+    this.deferredResizes.delete(pod.metadata.uid ?? "");
+    return rejection ? this.deferResize(pod, resize, rejection) : startResize(pod, resize, this.options);
+  }
+
+  /** A resize that does not fit is deferred instead of rejected, because the node may have capacity later. */
+  private deferResize(pod: Pod, resize: Resize, rejection: PodRejection): PodEvent[] {
     const generation = pod.metadata.generation ?? 0;
-    const rejection = allocate(pod);
-    deferredResizes.delete(pod.metadata.uid ?? "");
-    if (!rejection) {
-      delete resize.pending;
-      resize.allocated = readRequestedAllocation(pod);
-      resize.progress = {
-        ...resizeCondition(IN_PROGRESS, undefined, timestamp(now()), generation),
-        due: now() + atPace(RESIZE_DURATION, pace),
-      };
-      return [
-        { type: "Normal", reason: "ResizeStarted", message: resizeMessage("Pod resize started", pod, generation) },
-      ];
-    }
     const previousPending = resize.pending;
-    // Defer the resize instead of rejecting it, because the node may have capacity later.
-    resize.pending = resizeCondition(PENDING, previousPending, timestamp(now()), generation, {
+    resize.pending = resizeCondition(PENDING, previousPending, timestamp(this.options.now()), generation, {
       reason: "Deferred",
       message: rejection.message,
     });
-    deferredResizes.set(pod.metadata.uid ?? "", { pod, since: resize.pending.lastTransitionTime ?? "" });
-    if (
+    this.deferredResizes.set(pod.metadata.uid ?? "", { pod, since: resize.pending.lastTransitionTime ?? "" });
+
+    const isAlreadyReported =
       previousPending?.reason === resize.pending.reason &&
-      previousPending?.observedGeneration === resize.pending.observedGeneration
-    )
-      return [];
-    return [
-      {
-        type: "Warning",
-        reason: "ResizeDeferred",
-        message: resizeMessage(`Pod resize ${rejection.reason}`, pod, generation, rejection.message),
-      },
-    ];
-  };
+      previousPending?.observedGeneration === resize.pending.observedGeneration;
+    if (isAlreadyReported) return [];
+    const message = resizeMessage(`Pod resize ${rejection.reason}`, pod, generation, rejection.message);
+    return [{ type: "Warning", reason: "ResizeDeferred", message }];
+  }
 
-  /** Applies the allocated resources to the containers, and restarts those whose resize policy requires it. */
-  const applyResize = (pod: Pod, runtime: PodRuntime, resize: Resize): PodEvent[] => {
-    const events: PodEvent[] = [];
-    for (const container of runtime.containers) {
-      const from = resize.actual.get(container.spec.name);
-      const to = resize.allocated.get(container.spec.name);
-      if (!to) continue;
-      if (needsRestart(container.spec, from, to)) events.push(...restartForResize(container, timestamp(now())));
-      setResources(container, to);
-    }
-    const generation = resize.progress?.observedGeneration ?? 0;
-    resize.actual = resize.allocated;
-    delete resize.progress;
-    return [
-      ...events,
-      {
-        type: "Normal",
-        reason: "ResizeCompleted",
-        message: resizeMessage("Pod resize completed", withAllocation(pod, resize.allocated), generation),
-      },
-    ];
-  };
+  next(pod: Pod, runtime: PodRuntime, runner?: Pick<Runner, "startIdle">): Interrupt | undefined {
+    const { now } = this.options;
+    const resize = this.resizes.get(runtime);
+    if (!resize?.progress || runtime.terminated) return undefined;
 
-  return {
-    recover(pod, runtime) {
-      const allocated = readAllocationFromStatus(pod);
-      const pending = podCondition(pod, PENDING);
-      const progress = podCondition(pod, IN_PROGRESS);
-      if (!pending && !progress && isSameAllocation(allocated, readRequestedAllocation(pod))) return;
-      resizes.set(runtime, {
-        allocated,
-        actual: allocated,
-        ...(pending ? { pending } : {}),
-        ...(progress ? { progress: { ...progress, due: now() } } : {}),
-      });
-      for (const container of runtime.containers) setResources(container, allocated.get(container.spec.name));
-      // This makes `isDue` true, so that the pod is synced.
-      delete runtime.generation;
-    },
-    isDue: (pod, runtime) => runtime.generation !== pod.metadata.generation || deferredResizes.has(runtime.uid),
-    sync(pod, runtime) {
-      const resize = resizes.get(runtime);
-      const allocated = resize?.allocated ?? readRunningAllocation(pod, runtime);
-      if (isSameAllocation(readRequestedAllocation(pod), allocated)) {
-        if (resize?.pending) runtime.dirty = true;
-        delete resize?.pending;
-        deferredResizes.delete(runtime.uid);
-        return { pod: resize ? withAllocation(pod, resize.actual) : pod, events: [] };
-      }
-      if (runtime.terminated || pod.metadata.deletionTimestamp)
-        return { pod: withAllocation(pod, allocated), events: [] };
-      const next = resize ?? { allocated, actual: allocated };
-      resizes.set(runtime, next);
-      const events = allocateOrDefer(pod, next);
-      if (events.length > 0) runtime.dirty = true;
-      return { pod: withAllocation(pod, next.actual), events };
-    },
-    next(pod, runtime, runner) {
-      const resize = resizes.get(runtime);
-      if (!resize?.progress || runtime.terminated) return undefined;
-      // A container's program may not have been started yet (`isDeferred`). Start it before the container restarts, so
-      // that `kubectl logs --previous` has output.
-      const unstartedContainer = runtime.containers.find(({ spec, program }) => {
-        const to = resize.allocated.get(spec.name);
-        return program?.isDeferred && to && needsRestart(spec, resize.actual.get(spec.name), to);
-      });
-      if (unstartedContainer && runner)
-        return {
-          at: now(),
-          apply() {
-            runner.startIdle(runtime, unstartedContainer);
-            return { events: [], silent: true };
-          },
-        };
-      return { at: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize) }) };
-    },
-    deferredPodsOn: (node) =>
-      [...deferredResizes.values()]
-        .filter(({ pod }) => pod.spec.nodeName === node)
-        .sort(byUrgency)
-        .map(({ pod }) => pod),
-    forget: (pod) => void deferredResizes.delete(pod.metadata.uid ?? ""),
-    podForStatus(pod, runtime) {
-      const resize = resizes.get(runtime);
-      if (!resize) return pod;
-      const otherConditions = (pod.status?.conditions ?? []).filter(
-        (condition) => condition.type !== PENDING && condition.type !== IN_PROGRESS,
-      );
-      const resizeConditions = runtime.terminated
-        ? []
-        : [resize.pending, resize.progress && toCondition(resize.progress)].filter(
-            (condition) => condition !== undefined,
-          );
+    // A container's program may not have been started yet (`isDeferred`). Start it before the container restarts, so
+    // that `kubectl logs --previous` has output.
+    const unstartedContainer = runtime.containers.find(({ spec, program }) => {
+      const to = resize.allocated.get(spec.name);
+      return program?.isDeferred && to && needsRestart(spec, resize.actual.get(spec.name), to);
+    });
+    if (unstartedContainer && runner)
       return {
-        ...withAllocation(pod, resize.allocated),
-        status: { ...pod.status, conditions: [...otherConditions, ...resizeConditions] },
+        at: now(),
+        apply() {
+          runner.startIdle(runtime, unstartedContainer);
+          return { events: [], silent: true };
+        },
       };
-    },
-    addResizeStatus(status, pod, runtime) {
-      const resize = resizes.get(runtime);
-      if (!resize?.progress) return status;
-      const withAllocated = (status: ContainerStatus): ContainerStatus => {
-        const requests = resize.allocated.get(status.name)?.requests;
-        return status.allocatedResources && requests ? { ...status, allocatedResources: requests } : status;
-      };
-      const mapStatuses = (field: "initContainerStatuses" | "containerStatuses"): Partial<PodStatus> => {
-        const list = status[field];
-        return list ? { [field]: list.map(withAllocated) } : {};
-      };
-      const actualPod = withAllocation(pod, resize.actual);
-      const resources = Object.fromEntries(
-        (["limits", "requests"] as const)
-          .map((field) => [field, podRequirements(actualPod, field)])
-          .filter(([, list]) => Object.keys(list).length > 0),
-      );
-      return { ...status, ...mapStatuses("initContainerStatuses"), ...mapStatuses("containerStatuses"), resources };
-    },
-  };
+    return { at: resize.progress.due, apply: () => ({ events: applyResize(pod, runtime, resize, now) }) };
+  }
+
+  deferredPodsOn(node: string): Pod[] {
+    return [...this.deferredResizes.values()]
+      .filter(({ pod }) => pod.spec.nodeName === node)
+      .sort(byUrgency)
+      .map(({ pod }) => pod);
+  }
+
+  forget(pod: Pod): void {
+    this.deferredResizes.delete(pod.metadata.uid ?? "");
+  }
+
+  podForStatus(pod: Pod, runtime: PodRuntime): Pod {
+    const resize = this.resizes.get(runtime);
+    if (!resize) return pod;
+
+    const conditions = (pod.status?.conditions ?? []).filter(({ type }) => type !== PENDING && type !== IN_PROGRESS);
+    if (!runtime.terminated) {
+      if (resize.pending) conditions.push(resize.pending);
+      if (resize.progress) conditions.push(toCondition(resize.progress));
+    }
+    return { ...withAllocation(pod, resize.allocated), status: { ...pod.status, conditions } };
+  }
+
+  addResizeStatus(status: PodStatus, pod: Pod, runtime: PodRuntime): PodStatus {
+    const resize = this.resizes.get(runtime);
+    if (!resize?.progress) return status;
+
+    const withAllocated = (container: ContainerStatus): ContainerStatus => {
+      const requests = resize.allocated.get(container.name)?.requests;
+      return container.allocatedResources && requests ? { ...container, allocatedResources: requests } : container;
+    };
+    const { initContainerStatuses, containerStatuses } = status;
+    return {
+      ...status,
+      ...(initContainerStatuses ? { initContainerStatuses: initContainerStatuses.map(withAllocated) } : {}),
+      ...(containerStatuses ? { containerStatuses: containerStatuses.map(withAllocated) } : {}),
+      resources: totalPodResources(withAllocation(pod, resize.actual)),
+    };
+  }
 }
+
+export const createResizing = (options: ResizingOptions): Resizing => new PodResizeManager(options);

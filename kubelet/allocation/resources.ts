@@ -31,23 +31,28 @@ export const readRequestedAllocation = (pod: Pod): PodAllocation =>
     ]),
   ]);
 
-/** The pod-level resources in the pod's status. */
+/**
+ * Returns the pod-level resources that the spec names, with the amounts from the status. If the status has no requests
+ * or no limits, uses those of the spec.
+ */
 const podLevelResources = ({ spec, status }: Pod): ResourceRequirements => {
   const readField = (field: "requests" | "limits"): object => {
     const requested = spec.resources?.[field];
-    return requested
-      ? { [field]: maskList(listOf(status?.resources?.[field] ?? requested), Object.keys(requested)) }
-      : {};
+    if (!requested) return {};
+    const amounts = listOf(status?.resources?.[field] ?? requested);
+    return { [field]: maskList(amounts, Object.keys(requested)) };
   };
   return spec.resources ? { ...readField("requests"), ...readField("limits") } : {};
 };
 
 /** Reads a pod's allocated resources from its status. The kubelet uses this to recover them after a restart. */
 export function readAllocationFromStatus(pod: Pod): PodAllocation {
-  const allocation = new Map(readRequestedAllocation(pod)).set(POD_LEVEL, podLevelResources(pod));
-  for (const { name = "", resources, allocatedResources } of statusesOf(pod))
-    if (allocation.has(name) && resources)
-      allocation.set(name, allocatedResources ? { ...resources, requests: allocatedResources } : resources);
+  const allocation = new Map(readRequestedAllocation(pod));
+  allocation.set(POD_LEVEL, podLevelResources(pod));
+  for (const { name = "", resources, allocatedResources } of statusesOf(pod)) {
+    if (!allocation.has(name) || !resources) continue;
+    allocation.set(name, allocatedResources ? { ...resources, requests: allocatedResources } : resources);
+  }
   return allocation;
 }
 

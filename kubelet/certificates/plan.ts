@@ -40,12 +40,11 @@ function toCredential(
   privateKey: string,
   now: number,
 ): IssuedCredential {
-  const [createdAt, notBefore, beginRefreshAt, notAfter] = [
-    metadata.creationTimestamp,
-    status.notBefore,
-    status.beginRefreshAt,
-    status.notAfter,
-  ].map((time) => Date.parse(time ?? ""));
+  const createdAt = Date.parse(metadata.creationTimestamp ?? "");
+  const notBefore = Date.parse(status.notBefore ?? "");
+  const beginRefreshAt = Date.parse(status.beginRefreshAt ?? "");
+  const notAfter = Date.parse(status.notAfter ?? "");
+
   // If the cluster's clock was fast-forwarded, a signer that uses the machine's clock issues certificates that look
   // old. Shift their times to the cluster's clock, or they would be due for refresh at once.
   const isSignerOnClusterTime = notBefore > createdAt - MAX_CLOCK_SKEW_MS && notBefore < now + MAX_CLOCK_SKEW_MS;
@@ -65,6 +64,32 @@ function toCredential(
   };
 }
 
+/** Handles a request that was denied or has failed. An earlier certificate is kept, without its warnings. */
+function failPermanently(
+  { issued }: CredentialState,
+  request: PodCertificateRequest,
+  outcome: NonNullable<ReturnType<typeof outcomeOf>>,
+): CredentialStep {
+  const details = [`reason=${quote(outcome.reason)}`, `message=${quote(outcome.message ?? "")}`];
+  const error = `PodCertificateRequest was permanently ${outcome.type.toLowerCase()}: ${details.join(" ")}`;
+  const message = `PodCertificateRequest ${keyOf(request)} ${outcome.type === "Denied" ? "was denied" : "failed"}, ${details.join(", ")}`;
+  return {
+    state: { issued: issued && { ...issued, warnings: [] }, error },
+    events: [{ type: "Warning", reason: outcome.type, message }],
+  };
+}
+
+/** Turns the warnings that are due into Events. */
+function emitDueWarnings(state: CredentialState, now: number): CredentialStep {
+  const { issued } = state;
+  const due = issued?.warnings.filter(({ at }) => at <= now) ?? [];
+  if (!issued || due.length === 0) return { state, events: [] };
+  return {
+    state: { ...state, issued: { ...issued, warnings: issued.warnings.filter(({ at }) => at > now) } },
+    events: due.map(({ reason, message }) => ({ type: "Warning", reason, message })),
+  };
+}
+
 /**
  * Computes the next state and the Events to record, from the signer's response and the current time. `request` is the
  * pending PodCertificateRequest, if it still exists.
@@ -77,23 +102,12 @@ export function advanceCredential(
   const { issued, pending } = state;
   const outcome = request && outcomeOf(request);
   if (pending && request && outcome) {
-    if (outcome.type === "Issued")
-      return { state: { issued: toCredential(request, pending.privateKey, now) }, events: [] };
-    const details = [`reason=${quote(outcome.reason)}`, `message=${quote(outcome.message ?? "")}`];
-    const error = `PodCertificateRequest was permanently ${outcome.type.toLowerCase()}: ${details.join(" ")}`;
-    const message = `PodCertificateRequest ${keyOf(request)} ${outcome.type === "Denied" ? "was denied" : "failed"}, ${details.join(", ")}`;
-    return {
-      state: { issued: issued && { ...issued, warnings: [] }, error },
-      events: [{ type: "Warning", reason: outcome.type, message }],
-    };
+    if (outcome.type !== "Issued") return failPermanently(state, request, outcome);
+    return { state: { issued: toCredential(request, pending.privateKey, now) }, events: [] };
   }
-  if (pending && !request && now >= pending.abandonAt) return advanceCredential({ issued }, undefined, now);
-  const due = issued?.warnings.filter(({ at }) => at <= now) ?? [];
-  if (!issued || due.length === 0) return { state, events: [] };
-  return {
-    state: { ...state, issued: { ...issued, warnings: issued.warnings.filter(({ at }) => at > now) } },
-    events: due.map(({ reason, message }) => ({ type: "Warning", reason, message })),
-  };
+
+  const isRequestAbandoned = pending && !request && now >= pending.abandonAt;
+  return emitDueWarnings(isRequestAbandoned ? { issued } : state, now);
 }
 
 export const needsRequest = ({ issued, pending, error }: CredentialState, now: number): boolean =>
@@ -103,5 +117,7 @@ export const needsRequest = ({ issued, pending, error }: CredentialState, now: n
  * Returns the earliest future time at which to abandon the request, refresh the certificate or record a warning.
  * Returns Infinity if there is none.
  */
-export const nextDeadline = ({ issued, pending }: CredentialState, now: number): number =>
-  Math.min(...[pending?.abandonAt ?? 0, issued?.refreshAt ?? 0, issued?.warnings[0]?.at ?? 0].filter((at) => at > now));
+export function nextDeadline({ issued, pending }: CredentialState, now: number): number {
+  const deadlines = [pending?.abandonAt ?? 0, issued?.refreshAt ?? 0, issued?.warnings[0]?.at ?? 0];
+  return Math.min(...deadlines.filter((at) => at > now));
+}

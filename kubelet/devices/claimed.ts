@@ -12,27 +12,35 @@ import { GPU_DRIVER, MAX_GPUS, makeGPU, nodeGPUs } from "./gpus.js";
 /** Finds a claim in the namespace of the pod. */
 export type ClaimLookup = (name: string) => ResourceClaim | undefined;
 
+interface DevicesOfContainerClaim {
+  /** The claim's name in the pod, followed by `/request` if the container names a request. */
+  readonly name: string;
+  readonly devices: readonly DeviceRequestAllocationResult[];
+}
+
+/** Returns the first part of a subrequest's name, `request/subrequest`. Other names are unchanged. */
+const parentRequestOf = (request: string): string => request.split("/")[0];
+
 /**
  * Finds the devices allocated to each of a container's claims. If the container names a request, only that request's
  * devices are included.
  */
-function findClaimedDevices(
-  pod: Pod,
-  container: Container,
-  findClaim: ClaimLookup,
-): (readonly [name: string, devices: readonly DeviceRequestAllocationResult[]])[] {
+function findClaimedDevices(pod: Pod, container: Container, findClaim: ClaimLookup): DevicesOfContainerClaim[] {
   return (container.resources?.claims ?? []).map(({ name, request }) => {
     const entry = pod.spec.resourceClaims?.find((podClaim) => podClaim.name === name);
     const reference = entry && resolvePodClaim(pod, entry);
     const claim = typeof reference === "object" ? findClaim(reference.name) : undefined;
     const results = claim?.status?.allocation?.devices?.results ?? [];
-    // A subrequest is named `request/subrequest`. Only the part before the slash is compared.
-    const [parentRequest] = (request ?? "").split("/");
-    return [
-      request ? `${name}/${request}` : name,
-      results.filter((result) => !request || result.request.split("/")[0] === parentRequest),
-    ];
+    if (!request) return { name, devices: results };
+
+    const devices = results.filter((result) => parentRequestOf(result.request) === parentRequestOf(request));
+    return { name: `${name}/${request}`, devices };
   });
+}
+
+function toResourceStatus({ name, devices }: DevicesOfContainerClaim): ResourceStatus {
+  const ids = new Set(devices.map(({ driver, pool, device }) => `${driver}/${pool}/${device}`));
+  return { name: `claim:${name}`, resources: [...ids].map((resourceID) => ({ resourceID, health: "Unknown" })) };
 }
 
 /**
@@ -43,17 +51,10 @@ export function withClaimedDevices(status: PodStatus, pod: Pod, findClaim: Claim
   if (!pod.spec.resourceClaims?.length) return status;
   const addDevices = (containerStatus: ContainerStatus): ContainerStatus => {
     const container = pod.spec.containers.find(({ name }) => name === containerStatus.name);
-    const resourceStatuses = (container ? findClaimedDevices(pod, container, findClaim) : []).flatMap(
-      ([name, devices]): ResourceStatus[] => {
-        const ids = new Set(devices.map(({ driver, pool, device }) => `${driver}/${pool}/${device}`));
-        return ids.size > 0
-          ? [{ name: `claim:${name}`, resources: [...ids].map((resourceID) => ({ resourceID, health: "Unknown" })) }]
-          : [];
-      },
-    );
-    return resourceStatuses.length > 0
-      ? { ...containerStatus, allocatedResourcesStatus: resourceStatuses }
-      : containerStatus;
+    if (!container) return containerStatus;
+    const claims = findClaimedDevices(pod, container, findClaim).filter(({ devices }) => devices.length > 0);
+    if (claims.length === 0) return containerStatus;
+    return { ...containerStatus, allocatedResourcesStatus: claims.map(toResourceStatus) };
   };
   return { ...status, containerStatuses: status.containerStatuses?.map(addDevices) };
 }
@@ -68,15 +69,13 @@ function findExtendedResourceDevices(
   findClaim: ClaimLookup,
 ): readonly DeviceRequestAllocationResult[] | undefined {
   const { resourceClaimName = "", requestMappings } = status?.extendedResourceClaimStatus ?? {};
+  if (!requestMappings) return undefined;
+
   const requests = requestMappings
-    ?.filter(({ containerName }) => containerName === container.name)
+    .filter(({ containerName }) => containerName === container.name)
     .map(({ requestName }) => requestName);
-  return (
-    requests &&
-    (findClaim(resourceClaimName)?.status?.allocation?.devices?.results ?? []).filter(({ request }) =>
-      requests.includes(request),
-    )
-  );
+  const results = findClaim(resourceClaimName)?.status?.allocation?.devices?.results ?? [];
+  return results.filter(({ request }) => requests.includes(request));
 }
 
 /**
@@ -92,18 +91,21 @@ export function containerGPUs(
   const { claims, limits } = container.resources ?? {};
   const limit = amountOf(limits, "nvidia.com/gpu");
   if (!node || (!claims?.length && limit === undefined)) return [];
+
   const gpusOnNode = nodeGPUs(node);
   const extendedResourceDevices = findExtendedResourceDevices(pod, container, findClaim);
   const devices = [
-    ...findClaimedDevices(pod, container, findClaim).flatMap(([, found]) => found),
+    ...findClaimedDevices(pod, container, findClaim).flatMap((claim) => claim.devices),
     ...(extendedResourceDevices ?? []),
   ];
   const claimedGpuNames = new Set(devices.filter(({ driver }) => driver === GPU_DRIVER).map(({ device }) => device));
-  // Generate GPUs for the limit, unless the scheduler allocated them through a ResourceClaim. In that case they are
-  // already in `devices`.
-  const fromLimit = Array.from(
-    { length: extendedResourceDevices ? 0 : Math.min(MAX_GPUS, quantityValue(limit ?? "0")) },
-    (_, i) => makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, gpusOnNode[0]?.model),
+  const claimedGpus = gpusOnNode.filter((_, i) => claimedGpuNames.has(`gpu-${i}`));
+  // If the scheduler allocated the limit's GPUs through a ResourceClaim, they are already included.
+  if (extendedResourceDevices) return claimedGpus;
+
+  const count = Math.min(MAX_GPUS, quantityValue(limit ?? "0"));
+  const fromLimit = Array.from({ length: count }, (_, i) =>
+    makeGPU(`${pod.metadata.uid}/${container.name}/${i}`, gpusOnNode[0]?.model),
   );
-  return [...gpusOnNode.filter((_, i) => claimedGpuNames.has(`gpu-${i}`)), ...fromLimit];
+  return [...claimedGpus, ...fromLimit];
 }

@@ -20,6 +20,7 @@ const JAVA_VENDORS = `jdk jre openjdk temurin corretto hotspot openj slim al ora
 const LANGUAGE_TAGS = `${SYSTEMS} ${WINDOWS} slim rc onbuild`;
 const LANGUAGE_SUFFIXES = `${SYSTEMS} ${WINDOWS_SUFFIXES} slim rc onbuild`;
 const HTTP_PORTS = [80] as const;
+/** The image's default command is an interactive shell or interpreter. */
 const SHELL = { exitCode: "shell" } as const;
 /** The JVM's exit code after SIGTERM. */
 const JAVA = { stopCode: 143 } as const;

@@ -85,10 +85,12 @@ class OpenLog implements LogWriter {
     folder: string,
     private readonly options: LogsOptions,
     private readonly onEnd: () => void,
+    /** The timestamp for output while the program is starting up. Undefined afterwards. */
     private backdateTo?: number,
   ) {
     this.isResumed = backdateTo !== undefined && listSegments(folder).length > 0;
-    this.segments = new Segments(folder, () => Math.min(...[...this.followers].map(({ segment }) => segment)));
+    const oldestFollowedSegment = (): number => Math.min(...[...this.followers].map(({ segment }) => segment));
+    this.segments = new Segments(folder, oldestFollowedSegment);
   }
 
   endStartup(): void {
@@ -133,7 +135,7 @@ class OpenLog implements LogWriter {
     try {
       this.segments.append(buffered, size);
     } catch {
-      // as in containerd, output that cannot be written to a full disk is dropped, and the container keeps running
+      // As in containerd, output that cannot be written to a full disk is dropped, and the container keeps running.
     }
     for (const follower of this.followers) follower.notify();
   }
@@ -143,16 +145,17 @@ class OpenLog implements LogWriter {
     return {
       write: (bytes, done) => {
         const now = this.now();
-        // Drop the startup output, which a resumed log already contains.
-        if (this.isResumed && this.backdateTo !== undefined) {
-          done(true);
-          return () => {};
+        // A resumed log already contains the startup output.
+        const isRepeatedStartupOutput = this.isResumed && this.backdateTo !== undefined;
+        if (!isRepeatedStartupOutput) {
+          if (!splitter) {
+            splitter = new Splitter(stream);
+            this.splitters.push(splitter);
+          }
+          if (!this.hasEnded) this.add(splitter.split(bytes, now));
         }
-        if (!splitter) {
-          splitter = new Splitter(stream);
-          this.splitters.push(splitter);
-        }
-        if (!this.hasEnded) this.add(splitter.split(bytes, now));
+
+        // The write always completes at once, so there is nothing to cancel.
         done(true);
         return () => {};
       },
@@ -193,11 +196,67 @@ function remove(folder: string): void {
   }
 }
 
+/** Reads the log in `logFolder`. `log` is its writer, if the log is still being written. */
+function readLogChunks(
+  logFolder: string,
+  log: OpenLog | undefined,
+  options: PodLogOptions,
+  now: () => number,
+): LogChunks {
+  const { follow, tailLines, limitBytes, sinceSeconds, sinceTime, timestamps = false, stream } = options;
+  const since = sinceSeconds === undefined ? sinceTime && Date.parse(sinceTime) : now() - sinceSeconds * 1000;
+  const readOptions = {
+    timestamps,
+    tail: tailLines,
+    limitBytes,
+    stream: parseStreamName(stream),
+    since: since ? formatLogTime(since) : undefined,
+  };
+
+  const follower = follow ? log?.follow() : undefined;
+  const unfollow = (): void => {
+    if (follower) log?.unfollow(follower);
+  };
+  async function* readChunks(): AsyncGenerator<Uint8Array> {
+    try {
+      yield* readLog(logFolder, {
+        ...readOptions,
+        waitForMore: follower?.waitForOutput,
+        onSegment: follower?.setSegment,
+      });
+    } finally {
+      unfollow();
+    }
+  }
+  return { [Symbol.asyncIterator]: readChunks, end: unfollow };
+}
+
+/** Returns the last `lines` lines of the newest segment, truncated to `bytes` bytes. */
+function readTail(logFolder: string, lines: number, bytes: number): string {
+  const newest = listSegments(logFolder).at(-1);
+  if (newest === undefined) return "";
+
+  const extractOutput = createFilter({ timestamps: false });
+  const text = extractOutput(readFileSync(segmentPath(logFolder, newest))).toString();
+  // Split after each newline, so that the lines keep their terminators.
+  const lastLines = text
+    .split(/(?<=\n)/)
+    .slice(-lines)
+    .join("");
+  return Buffer.from(lastLines).subarray(-bytes).toString();
+}
+
 export function createLogs(options: LogsOptions): ContainerLogs {
   const { folder, now, isFolderLost } = options;
   const openLogs = new Map<string, OpenLog>();
   const folderOf = ({ uid, container, restarts }: ContainerAttempt): string =>
     path.join(folder, uid, container, String(restarts));
+  const flushAndGetFolder = (attempt: ContainerAttempt): string => {
+    const logFolder = folderOf(attempt);
+    openLogs.get(logFolder)?.flush();
+    return logFolder;
+  };
+
   return {
     skipped: createSkippedCommands(folder, isFolderLost),
     writer(attempt, startedAt) {
@@ -209,67 +268,31 @@ export function createLogs(options: LogsOptions): ContainerLogs {
       if (attempt.restarts > 1 && !isFolderLost?.()) remove(folderOf({ ...attempt, restarts: attempt.restarts - 2 }));
       return log;
     },
-    read(attempt, { follow, tailLines, limitBytes, sinceSeconds, sinceTime, timestamps = false, stream }) {
-      const logFolder = folderOf(attempt);
-      const log = openLogs.get(logFolder);
-      log?.flush();
-      const since = sinceSeconds === undefined ? sinceTime && Date.parse(sinceTime) : now() - sinceSeconds * 1000;
-      const readOptions = {
-        timestamps,
-        tail: tailLines,
-        limitBytes,
-        stream: parseStreamName(stream),
-        since: since ? formatLogTime(since) : undefined,
-      };
-      const follower = follow ? log?.follow() : undefined;
-      const unfollow = (): void => {
-        if (follower) log?.unfollow(follower);
-      };
-      async function* readChunks(): AsyncGenerator<Uint8Array> {
-        try {
-          yield* readLog(logFolder, {
-            ...readOptions,
-            waitForMore: follower?.waitForOutput,
-            onSegment: follower?.setSegment,
-          });
-        } finally {
-          unfollow();
-        }
-      }
-      return { [Symbol.asyncIterator]: readChunks, end: unfollow };
+    read(attempt, readOptions) {
+      const logFolder = flushAndGetFolder(attempt);
+      return readLogChunks(logFolder, openLogs.get(logFolder), readOptions, now);
     },
     file(attempt) {
-      const logFolder = folderOf(attempt);
-      openLogs.get(logFolder)?.flush();
+      const logFolder = flushAndGetFolder(attempt);
       return Object.assign(readLog(logFolder, { timestamps: true, isRaw: true }), { end: () => {} });
     },
     size(attempt) {
-      const logFolder = folderOf(attempt);
-      openLogs.get(logFolder)?.flush();
+      const logFolder = flushAndGetFolder(attempt);
       return listSegments(logFolder).reduce(
         (bytes, segment) => bytes + (statSync(segmentPath(logFolder, segment), { throwIfNoEntry: false })?.size ?? 0),
         0,
       );
     },
-    tail(attempt, lines, bytes) {
-      const logFolder = folderOf(attempt);
-      openLogs.get(logFolder)?.flush();
-      const newest = listSegments(logFolder).at(-1);
-      if (newest === undefined) return "";
-      const text = createFilter({ timestamps: false })(readFileSync(segmentPath(logFolder, newest))).toString();
-      // Split after each newline, so that the lines keep their terminators.
-      const lastLines = text
-        .split(/(?<=\n)/)
-        .slice(-lines)
-        .join("");
-      return Buffer.from(lastLines).subarray(-bytes).toString();
-    },
+    tail: (attempt, lines, bytes) => readTail(flushAndGetFolder(attempt), lines, bytes),
     flush() {
       for (const log of openLogs.values()) log.flush();
     },
     forget(uid) {
-      for (const [logFolder, log] of openLogs) if (logFolder.startsWith(path.join(folder, uid) + path.sep)) log.end();
-      if (!isFolderLost?.()) remove(path.join(folder, uid));
+      const podFolder = path.join(folder, uid);
+      for (const [logFolder, log] of openLogs) {
+        if (logFolder.startsWith(podFolder + path.sep)) log.end();
+      }
+      if (!isFolderLost?.()) remove(podFolder);
     },
     stop() {
       for (const log of openLogs.values()) log.end();

@@ -32,133 +32,165 @@ interface NodesOptions {
   readonly reach?: ((node: string) => KubeletEndpoint) | undefined;
 }
 
-/** Reports the status of every Node and renews its Lease, unless the node is stopped. */
-export function runNodes(ctx: ControllerContext, options: NodesOptions): RunningController {
-  const { network, reach } = options;
-  const nodes = ctx.informers.informer<Node>(NODES);
-  const clients = new PerNode((node) => clientAs(ctx.client, node).resource<Node>(NODES));
-  const leases = runLeases(ctx, { nodes, renewMs: options.leaseRenewMs });
-  const startedAt = ctx.clock.now();
-  /** The UIDs of the nodes for which the kubelet's startup Events have been recorded. */
-  const announcedNodeUids = new Set<string>();
-  /** The names of nodes whose kubelet has restarted, but has not posted the node status yet. */
-  const restartedNodes = new Set<string>();
+/** Records the Events of a kubelet's start. NodeReady is omitted if the node was already Ready. */
+function recordStartEvents(ctx: ControllerContext, node: Node): void {
+  const name = node.metadata.name ?? "";
+  const ref = nodeRef(name);
+  const recorder = ctx.recorder("kubelet", name);
+  const recordStatus = (status: string): void =>
+    recorder.event(ref, "Normal", status, `Node ${name} status is now: ${status}`);
 
-  /** Records the Events of a kubelet's start. NodeReady is omitted if the node was already Ready. */
-  const recordStartEvents = (node: Node): void => {
+  recorder.event(ref, "Normal", "Starting", "Starting kubelet.");
+  recordStatus("NodeHasSufficientMemory");
+  recordStatus("NodeHasNoDiskPressure");
+  recordStatus("NodeHasSufficientPID");
+  recorder.event(ref, "Normal", "NodeAllocatableEnforced", "Updated Node Allocatable limit across pods");
+  if (!isNodeReady(node)) recordStatus("NodeReady");
+}
+
+/** Registers the node's existing pod CIDR and IP with the address allocator. */
+function adoptAddresses({ metadata: { name = "" }, spec, status }: Node, { network, reach }: NodesOptions): void {
+  const podCIDR = network.podCIDR(name, spec?.podCIDR);
+  // With a remote API server, several processes run nodes, and none knows which addresses the others assigned. The
+  // gateway of the node's pod CIDR is unique, so use it as the node's address.
+  const nodeIP = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
+  if (nodeIP) network.adoptNode(name, nodeIP);
+}
+
+class NodeStatusReporter {
+  private readonly clients = new PerNode((node) => clientAs(this.ctx.client, node).resource<Node>(NODES));
+  /** The UIDs of the nodes for which the kubelet's startup Events have been recorded. */
+  private readonly announcedNodeUids = new Set<string>();
+  /** The names of nodes whose kubelet has restarted, but has not posted the node status yet. */
+  private readonly restartedNodes = new Set<string>();
+
+  constructor(
+    private readonly ctx: ControllerContext,
+    private readonly options: NodesOptions,
+  ) {}
+
+  /** Makes the next report post a full status, even if the node's status looks current. */
+  markRestarted(name: string): void {
+    this.restartedNodes.add(name);
+  }
+
+  isMarkedRestarted(name: string): boolean {
+    return this.restartedNodes.has(name);
+  }
+
+  /** Lets the next report record the startup Events again. */
+  resetStartEvents(node: Node): void {
+    this.announcedNodeUids.delete(node.metadata.uid ?? "");
+  }
+
+  forget(node: Node): void {
     const name = node.metadata.name ?? "";
-    if (announcedNodeUids.has(node.metadata.uid ?? "")) return;
-    announcedNodeUids.add(node.metadata.uid ?? "");
-    const ref = nodeRef(name);
-    const recorder = ctx.recorder("kubelet", name);
-    recorder.event(ref, "Normal", "Starting", "Starting kubelet.");
-    for (const status of ["NodeHasSufficientMemory", "NodeHasNoDiskPressure", "NodeHasSufficientPID", "NodeReady"]) {
-      if (status === "NodeReady" && isNodeReady(node)) continue;
-      recorder.event(ref, "Normal", status, `Node ${name} status is now: ${status}`);
-      if (status === "NodeHasSufficientPID")
-        recorder.event(ref, "Normal", "NodeAllocatableEnforced", "Updated Node Allocatable limit across pods");
-    }
-  };
+    this.clients.forget(name);
+    this.resetStartEvents(node);
+    this.restartedNodes.delete(name);
+  }
+
+  async report(node: Node): Promise<void> {
+    const { network, reach, release } = this.options;
+    const name = node.metadata.name ?? "";
+    adoptAddresses(node, this.options);
+    await this.syncAllocatable(node);
+
+    const endpoint = reach?.(name);
+    const needsReport = (current: Node): boolean =>
+      !isStopped(current) && (this.isMarkedRestarted(name) || needsStatus(current, endpoint, release));
+    if (!needsReport(node)) return;
+
+    const machine = {
+      ip: network.nodeIP(name),
+      reach: endpoint,
+      now: timestamp(this.ctx.clock.now()),
+      seed: createHash("sha256").update(`node/${name}`).digest("hex"),
+      release,
+    };
+    const withFullStatus = (current: Node): Node | undefined =>
+      needsReport(current) ? { ...current, status: nodeStatus(current, machine) } : undefined;
+    await this.clients.getOrCreate(name).modify("", name, withFullStatus, { subresource: "status" });
+    this.restartedNodes.delete(name);
+
+    // A remote node that is already Ready has only moved here from another process, so it gets no startup Events.
+    if (!reach || !isNodeReady(node)) this.recordStartEventsOnce(node);
+  }
 
   /** Updates `allocatable` to match the capacity of extended resources. */
-  const syncAllocatable = async (node: Node): Promise<void> => {
+  private async syncAllocatable(node: Node): Promise<void> {
     if (isStopped(node) || !changedAllocatable(node)) return;
     const name = node.metadata.name ?? "";
     const withAllocatable = (current: Node): Node | undefined => {
       const allocatable = changedAllocatable(current);
       return allocatable && { ...current, status: { ...current.status, allocatable } };
     };
-    await clients.getOrCreate(name).modify("", name, withAllocatable, { subresource: "status" });
-  };
+    await this.clients.getOrCreate(name).modify("", name, withAllocatable, { subresource: "status" });
+  }
 
-  /** Registers the node's existing pod CIDR and IP with the address allocator. */
-  const adoptAddresses = ({ metadata: { name = "" }, spec, status }: Node): void => {
-    const podCIDR = network.podCIDR(name, spec?.podCIDR);
-    // With a remote API server, several processes run nodes, and none knows which addresses the others assigned. The
-    // gateway of the node's pod CIDR is unique, so use it as the node's address.
-    const nodeIP = reach ? podCIDR && gatewayOf(podCIDR) : internalAddress({ status });
-    if (nodeIP) network.adoptNode(name, nodeIP);
-  };
+  private recordStartEventsOnce(node: Node): void {
+    const uid = node.metadata.uid ?? "";
+    if (this.announcedNodeUids.has(uid)) return;
+    this.announcedNodeUids.add(uid);
+    recordStartEvents(this.ctx, node);
+  }
+}
 
-  const reportStatus = async (node: Node): Promise<void> => {
-    const name = node.metadata.name ?? "";
-    adoptAddresses(node);
-    await syncAllocatable(node);
-    const endpoint = reach?.(name);
-    const needsReport = (current: Node): boolean =>
-      !isStopped(current) && (restartedNodes.has(name) || needsStatus(current, endpoint, options.release));
-    if (!needsReport(node)) return;
-    const machine = {
-      ip: network.nodeIP(name),
-      reach: endpoint,
-      now: timestamp(ctx.clock.now()),
-      seed: createHash("sha256").update(`node/${name}`).digest("hex"),
-      release: options.release,
-    };
-    await clients
-      .getOrCreate(name)
-      .modify(
-        "",
-        name,
-        (current) => (needsReport(current) ? { ...current, status: nodeStatus(current, machine) } : undefined),
-        {
-          subresource: "status",
-        },
-      );
-    restartedNodes.delete(name);
-    // A remote node that is already Ready has only moved here from another process, so it gets no startup Events.
-    if (!reach || !isNodeReady(node)) recordStartEvents(node);
-  };
+/** Reports the status of every Node and renews its Lease, unless the node is stopped. */
+export function runNodes(ctx: ControllerContext, options: NodesOptions): RunningController {
+  const { network, reach } = options;
+  const nodes = ctx.informers.informer<Node>(NODES);
+  const reporter = new NodeStatusReporter(ctx, options);
+  const leases = runLeases(ctx, { nodes, renewMs: options.leaseRenewMs });
+  const startedAt = ctx.clock.now();
 
   const statusQueue = createWorkQueue(ctx, {
     name: "kubelet-nodes",
     workers: 64,
     reconcile: async (name) => {
       const node = nodes.get("", name);
-      if (node && !node.metadata.deletionTimestamp) await reportStatus(node).catch(ignoreGone);
+      if (node && !node.metadata.deletionTimestamp) await reporter.report(node).catch(ignoreGone);
     },
   });
   const stopReporting = nodes.handle({ canWait: true, add: (node) => statusQueue.add(node.metadata.name ?? "") });
-  const stop = nodes.handle({
+  const stopTracking = nodes.handle({
     add: (node) => {
       // Reserve the node's existing addresses before any pod starts. Otherwise the allocator could give a node the
       // addresses of another.
-      if (reach || internalAddress(node)) adoptAddresses(node);
+      if (reach || internalAddress(node)) adoptAddresses(node, options);
       // A MemoryPressure condition from before this process started is stale, so report a fresh status.
       if (isUnderPressure(node) && Date.parse(node.metadata.creationTimestamp ?? "") < startedAt)
-        restartedNodes.add(node.metadata.name ?? "");
+        reporter.markRestarted(node.metadata.name ?? "");
       leases.update(node.metadata.name ?? "");
     },
     update: (node, old) => {
       const name = node.metadata.name ?? "";
       if (isStopped(old) && !isStopped(node)) {
-        restartedNodes.add(name);
-        announcedNodeUids.delete(node.metadata.uid ?? "");
-        leases.update(name);
+        reporter.markRestarted(name);
+        reporter.resetStartEvents(node);
       }
-      if (isStopped(node) && !isStopped(old)) leases.update(name);
+      if (isStopped(node) !== isStopped(old)) leases.update(name);
+
       // Report immediately if the control plane has marked the node unreachable. Conditions written by other clients
       // are restored in conditions.ts.
       const needsFullStatus =
         node.metadata.uid !== old.metadata.uid ||
         !node.status?.conditions?.length ||
         isUnreachable(node) ||
-        restartedNodes.has(name);
+        reporter.isMarkedRestarted(name);
       if (needsFullStatus || changedAllocatable(node)) statusQueue.add(name);
     },
     delete: (node) => {
       const name = node.metadata.name ?? "";
       network.releaseNode(name);
-      clients.forget(name);
+      reporter.forget(node);
       leases.forget(name);
-      announcedNodeUids.delete(node.metadata.uid ?? "");
-      restartedNodes.delete(name);
     },
   });
   return {
     stop() {
       stopReporting();
-      stop();
+      stopTracking();
       statusQueue.stop();
       leases.stop();
     },

@@ -39,6 +39,24 @@ interface Leases extends RunningController {
   forget(node: string): void;
 }
 
+function buildLease(name: string, uid: string, renewTime: string): NodeLease {
+  const metadata = {
+    name,
+    namespace: LEASE_NAMESPACE,
+    ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }],
+  };
+  const spec = { holderIdentity: name, leaseDurationSeconds: LEASE_SECONDS, renewTime };
+  return { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec };
+}
+
+/**
+ * Ignores a failure to create a Lease if it already exists, or if its namespace does not exist yet or is being deleted.
+ * The next renewal tries again.
+ */
+function ignoreExpectedCreateFailure(failure: unknown): void {
+  if (!isAlreadyExists(failure) && !isNotFound(failure) && !isForbidden(failure)) throw failure;
+}
+
 export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOptions): Leases {
   const clients = new PerNode((node) => clientAs(ctx.client, node).resource<NodeLease>(LEASES));
   const leases = ctx.informers.informer<NodeLease>(LEASES);
@@ -53,32 +71,24 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       await client.modify(LEASE_NAMESPACE, name, (lease) => ({ ...lease, spec: { ...lease.spec, renewTime } }));
     } catch (error) {
       if (!isNotFound(error)) throw error;
-      const metadata = {
-        name,
-        namespace: LEASE_NAMESPACE,
-        ownerReferences: [{ apiVersion: "v1", kind: "Node", name, uid }],
-      };
-      const spec = { holderIdentity: name, leaseDurationSeconds: LEASE_SECONDS, renewTime };
-      await client
-        .create(LEASE_NAMESPACE, { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata, spec })
-        .catch((failure: unknown) => {
-          // The namespace does not exist yet, or is being deleted: the next renewal tries again.
-          if (!isAlreadyExists(failure) && !isNotFound(failure) && !isForbidden(failure)) throw failure;
-        });
+      await client.create(LEASE_NAMESPACE, buildLease(name, uid, renewTime)).catch(ignoreExpectedCreateFailure);
     }
   };
 
   const isDue = (name: string): boolean => {
     const renewed = Date.parse(leaseOf(name)?.spec?.renewTime ?? "");
     const age = ctx.clock.now() - renewed;
-    // A negative age means that the clock was set back across a restart, so renew in that case too.
-    return !(age >= 0 && age < renewMs);
+    // The age is NaN if there is no Lease, and negative if the clock was set back across a restart. Renew in both
+    // cases.
+    const isFresh = age >= 0 && age < renewMs;
+    return !isFresh;
   };
   const renewAll = async (): Promise<void> => {
     const due = [...running].filter(isDue).flatMap((name) => nodes.get("", name) ?? []);
     for (let i = 0; i < due.length; i += MAX_CONCURRENT_RENEWALS)
       await Promise.all(due.slice(i, i + MAX_CONCURRENT_RENEWALS).map(renew));
   };
+
   let renewing: Promise<void> | undefined;
   /** Renews all due Leases. Concurrent callers share one run. */
   const renewOnce = (): Promise<void> => {
@@ -89,6 +99,8 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       });
     return renewing;
   };
+
+  // Renew on demand, and also periodically while a client watches the Leases.
   const stopBeating = ctx.heartbeats.registerSource({ isBeating: (name) => running.has(name), renew: renewOnce });
   let timer: Timer;
   const tick = (): void => {
@@ -105,7 +117,8 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       if (!node) return undefined;
       if (isStopped(node)) {
         // Renew one last time, so that the Lease shows when the kubelet stopped.
-        if (running.delete(name)) await renew(node);
+        const wasRunning = running.delete(name);
+        if (wasRunning) await renew(node);
         // Keep a timer scheduled until the node is marked NotReady, because users wait for that transition.
         return isNodeReady(node) ? { requeueAfterMs: NODE_MONITOR_PERIOD_MS, periodic: "scheduled" } : undefined;
       }

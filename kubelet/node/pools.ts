@@ -41,7 +41,10 @@ export const POOL = "mockube.dev/node-pool";
 export const ZONES: readonly string[] = ["local-a", "local-b", "local-c"];
 
 /** The region of a zone: `us-east-1` for `us-east-1a`, `europe-west1` for `europe-west1-b`. */
-const regionOf = (zone: string): string => /^(.*\d)[a-z]$|^(.+)-[a-z\d]$/.exec(zone)?.slice(1).find(Boolean) ?? "local";
+function regionOf(zone: string): string {
+  const [, beforeLetter, beforeDash] = /^(.*\d)[a-z]$|^(.+)-[a-z\d]$/.exec(zone) ?? [];
+  return beforeLetter ?? beforeDash ?? "local";
+}
 
 /** Builds a Node object, as a kubelet would register it. */
 export function buildNode(

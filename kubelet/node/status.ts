@@ -29,12 +29,30 @@ export const DEFAULT_CAPACITY: Record<string, string> = {
 /** The OS image that `kubectl get nodes -o wide` shows. */
 const OS_IMAGE = "mockube";
 
+/** A condition without its times. */
+type ReportedCondition = Required<Pick<NodeCondition, "type" | "status" | "reason" | "message">>;
+
 /** Conditions of a healthy node, Ready last. Source: pkg/kubelet/nodestatus/setters.go. */
-const HEALTHY: readonly (readonly [type: string, status: string, reason: string, message: string])[] = [
-  ["MemoryPressure", "False", "KubeletHasSufficientMemory", "kubelet has sufficient memory available"],
-  ["DiskPressure", "False", "KubeletHasNoDiskPressure", "kubelet has no disk pressure"],
-  ["PIDPressure", "False", "KubeletHasSufficientPID", "kubelet has sufficient PID available"],
-  ["Ready", "True", "KubeletReady", "kubelet is posting ready status"],
+const HEALTHY: readonly ReportedCondition[] = [
+  {
+    type: "MemoryPressure",
+    status: "False",
+    reason: "KubeletHasSufficientMemory",
+    message: "kubelet has sufficient memory available",
+  },
+  {
+    type: "DiskPressure",
+    status: "False",
+    reason: "KubeletHasNoDiskPressure",
+    message: "kubelet has no disk pressure",
+  },
+  {
+    type: "PIDPressure",
+    status: "False",
+    reason: "KubeletHasSufficientPID",
+    message: "kubelet has sufficient PID available",
+  },
+  { type: "Ready", status: "True", reason: "KubeletReady", message: "kubelet is posting ready status" },
 ];
 
 /** Where an API server outside of this process reaches a kubelet. */
@@ -82,10 +100,8 @@ export function changedAllocatable({
   );
   if (changedNames.length === 0) return undefined;
   const unchanged = Object.entries(allocatable).filter(([name]) => !changedNames.includes(name));
-  return Object.fromEntries([
-    ...unchanged,
-    ...changedNames.flatMap((name) => (capacity[name] === undefined ? [] : [[name, capacity[name]]])),
-  ]);
+  const updated = changedNames.filter((name) => capacity[name] !== undefined).map((name) => [name, capacity[name]]);
+  return Object.fromEntries([...unchanged, ...updated]);
 }
 
 export const KUBELET_PORT = 10250;
@@ -107,6 +123,21 @@ const hasMoved = ({ status }: Pick<Node, "status">, reach: KubeletEndpoint | und
   reach !== undefined &&
   (status?.addresses?.[0]?.address !== reach.address || status.daemonEndpoints?.kubeletEndpoint?.Port !== reach.port);
 
+/** A condition keeps its previous transition time unless its status changes. */
+const transitionTime = (previous: NodeCondition | undefined, status: string, now: string): string =>
+  previous?.status === status ? (previous.lastTransitionTime ?? now) : now;
+
+/** Returns the conditions of other clients, followed by those of a healthy kubelet. */
+function mergeHealthyConditions(oldConditions: readonly NodeCondition[], now: string): NodeCondition[] {
+  const kubeletTypes = new Set(HEALTHY.map(({ type }) => type));
+  const kubeletConditions = HEALTHY.map(({ type, status, reason, message }) => {
+    const previous = oldConditions.find((condition) => condition.type === type);
+    const lastTransitionTime = transitionTime(previous, status, now);
+    return { type, status, lastHeartbeatTime: now, lastTransitionTime, reason, message };
+  });
+  return [...oldConditions.filter((condition) => !kubeletTypes.has(condition.type)), ...kubeletConditions];
+}
+
 /**
  * Builds the status that a kubelet reports when it registers. Keeps the node's existing capacity, allocatable and
  * addresses, and the conditions of other clients.
@@ -116,19 +147,6 @@ export function nodeStatus(
   machine: MachineInfo,
 ): NodeStatus & Required<Pick<NodeStatus, "conditions">> {
   const old = node.status ?? {};
-  const oldConditions: NodeCondition[] = old.conditions ?? [];
-  const kubeletTypes = new Set(HEALTHY.map(([type]) => type));
-  const conditions = HEALTHY.map(([type, status, reason, message]) => {
-    const previous = oldConditions.find((condition) => condition.type === type);
-    return {
-      type,
-      status,
-      lastHeartbeatTime: machine.now,
-      lastTransitionTime: previous?.status === status ? (previous.lastTransitionTime ?? machine.now) : machine.now,
-      reason,
-      message,
-    };
-  });
   const capacity = isNonEmpty(old.capacity) ? old.capacity : allocatableOf(node);
   const hostname = node.metadata.labels?.[HOSTNAME] ?? node.metadata.name;
   const localAddresses = isNonEmpty(old.addresses)
@@ -138,7 +156,7 @@ export function nodeStatus(
     ...old,
     capacity,
     allocatable: allocatableOf(node),
-    conditions: [...oldConditions.filter((condition) => !kubeletTypes.has(condition.type)), ...conditions],
+    conditions: mergeHealthyConditions(old.conditions ?? [], machine.now),
     addresses: machine.reach ? remoteAddresses(machine.reach, machine.ip) : localAddresses,
     daemonEndpoints: { kubeletEndpoint: { Port: machine.reach?.port ?? KUBELET_PORT } },
     nodeInfo: {
@@ -213,12 +231,9 @@ export const isUnderPressure = (node: Node): boolean => {
   return memory?.status === UNDER_PRESSURE.status && memory.reason === UNDER_PRESSURE.reason;
 };
 
-/** A condition without its times. */
-type ReportedCondition = Required<Pick<NodeCondition, "type" | "status" | "reason" | "message">>;
-
 /** The conditions that a running kubelet reports, MemoryPressure first. */
 const reportedConditions = (hasMemoryPressure: boolean): ReportedCondition[] =>
-  HEALTHY.map(([type, status, reason, message]) =>
+  HEALTHY.map(({ type, status, reason, message }) =>
     hasMemoryPressure && type === "MemoryPressure" ? { type, ...UNDER_PRESSURE } : { type, status, reason, message },
   );
 
@@ -236,8 +251,8 @@ export function withConditions(node: Node, states: readonly ReportedCondition[],
   const conditions: NodeCondition[] = [...(node.status?.conditions ?? [])];
   for (const state of states) {
     const index = conditions.findIndex((condition) => condition.type === state.type);
-    const since = conditions[index]?.status === state.status ? (conditions[index].lastTransitionTime ?? now) : now;
-    const updated = { ...state, lastHeartbeatTime: now, lastTransitionTime: since };
+    const lastTransitionTime = transitionTime(conditions[index], state.status, now);
+    const updated = { ...state, lastHeartbeatTime: now, lastTransitionTime };
     if (index < 0) conditions.push(updated);
     else conditions[index] = updated;
   }
@@ -245,8 +260,10 @@ export function withConditions(node: Node, states: readonly ReportedCondition[],
 }
 
 /** Sets the node's MemoryPressure condition. `now` is in RFC 3339 format. */
-export const withPressure = (node: Node, hasMemoryPressure: boolean, now: string): Node =>
-  withConditions(node, reportedConditions(hasMemoryPressure).slice(0, 1), now);
+export function withPressure(node: Node, hasMemoryPressure: boolean, now: string): Node {
+  const [memoryCondition] = reportedConditions(hasMemoryPressure);
+  return withConditions(node, [memoryCondition], now);
+}
 
 /**
  * The Node annotation that stops the node's kubelet when set to "true". Nothing happens on the node while it is

@@ -47,10 +47,10 @@ const scheduleAfterStart = (
 
 /** Schedules the failure of a pod that exceeds its `activeDeadlineSeconds`. Source: pkg/kubelet/active_deadline.go. */
 const scheduleDeadline = (view: PodView): Interrupt | undefined =>
-  scheduleAfterStart(view, view.pod.spec.activeDeadlineSeconds, () => [
-    { type: "Normal", ...DEADLINE },
-    ...failPod(view, DEADLINE),
-  ]);
+  scheduleAfterStart(view, view.pod.spec.activeDeadlineSeconds, () => {
+    const killingEvents = failPod(view, DEADLINE);
+    return [{ type: "Normal", ...DEADLINE }, ...killingEvents];
+  });
 
 /** A made-up amount of available memory for the eviction message. It is below the eviction threshold of 100Mi. */
 const AVAILABLE_MEMORY = "89364Ki";
@@ -73,10 +73,8 @@ const scheduleMemoryEviction = (view: PodView): Interrupt | undefined =>
   scheduleAfterStart(view, view.behaviour.evictedAfter?.(view.pod), () => {
     const message = evictionMessage(view);
     view.onEviction(view.runtime.node);
-    return [
-      { type: "Warning", reason: "Evicted", message },
-      ...failPod(view, { reason: "Evicted", message, disruption: true }),
-    ];
+    const killingEvents = failPod(view, { reason: "Evicted", message, disruption: true });
+    return [{ type: "Warning", reason: "Evicted", message }, ...killingEvents];
   });
 
 /** How often the disk usage of pods is checked: evictionMonitoringPeriod. */
@@ -99,26 +97,28 @@ function scheduleStorageCheck(view: PodView): Interrupt | undefined {
       for (const program of programs) program.markUsageChecked();
       const message = view.runtimes.checkDiskUsage(pod, runtime);
       if (message === undefined) return { events: [], silent: true };
-      return {
-        events: [{ type: "Warning", reason: "Evicted", message }, ...failPod(view, { reason: "Evicted", message })],
-      };
+      const killingEvents = failPod(view, { reason: "Evicted", message });
+      return { events: [{ type: "Warning", reason: "Evicted", message }, ...killingEvents] };
     },
   };
 }
 
-/** The next interrupt; undefined if there is none. */
+/** Returns the earliest interrupt, if any. It is marked as routine only if all later interrupts are routine too. */
 export function nextInterrupt(view: PodView): Interrupt | undefined {
   const { pod, runtime } = view;
   if (runtime.terminated) return undefined;
   // A terminating pod only runs readiness probes. Source: prober/worker.go doProbe
   if (pod.metadata.deletionTimestamp) return nextProbe(view, ["readiness"]);
-  let next: Interrupt | undefined;
+
   const candidates = [
     scheduleDeadline(view),
     scheduleMemoryEviction(view),
     scheduleStorageCheck(view),
     nextProbe(view),
   ];
-  for (const interrupt of candidates) if (interrupt && (!next || interrupt.at < next.at)) next = interrupt;
+  let next: Interrupt | undefined;
+  for (const interrupt of candidates) {
+    if (interrupt && (!next || interrupt.at < next.at)) next = interrupt;
+  }
   return next && { ...next, isRoutine: candidates.every((interrupt) => !interrupt || interrupt.isRoutine) };
 }

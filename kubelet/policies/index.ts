@@ -1,8 +1,9 @@
 /** Applies NetworkPolicies to connections between pods, and remembers the blocked ones, so that it can explain them. */
 
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { Pod } from "../../client/api.js";
 import { NAMESPACES, NETWORK_POLICIES } from "../../client/api.js";
-import type { Informers } from "../../client/client.js";
+import type { Informer, Informers } from "../../client/client.js";
 import type { DecisionJournal, DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import type { Place } from "../../containers/container.js";
@@ -17,7 +18,10 @@ import {
 } from "./plan.js";
 
 export interface Policies {
-  /** Whether the policies allow a connection. `snatAddress` is the source address after SNAT, if it differs. */
+  /**
+   * Whether the policies allow a connection. Also remembers a blocked connection. `snatAddress` is the source address
+   * after SNAT, if it differs.
+   */
   allows(from: string, to: Place, protocol: PolicyProtocol, snatAddress?: string): boolean;
   stop(): void;
 }
@@ -52,6 +56,34 @@ function findNamedPort({ spec }: Pod, name: string, protocol: PolicyProtocol): n
   return ports.find((port) => port.name === name && (port.protocol ?? "TCP") === protocol)?.containerPort;
 }
 
+function findNameServerPort(name: string, protocol: PolicyProtocol): number | undefined {
+  const isDnsPort = (name === "dns" && protocol === "UDP") || (name === "dns-tcp" && protocol === "TCP");
+  return isDnsPort ? NAME_SERVER.port : undefined;
+}
+
+const toPolicyPod = (pod: Pod, namespaces: Informer<ApiObject>, addresses: Addresses): PolicyPod => ({
+  namespace: pod.metadata.namespace ?? "",
+  name: pod.metadata.name ?? "",
+  labels: pod.metadata.labels ?? {},
+  namespaceLabels: namespaces.get("", pod.metadata.namespace ?? "")?.metadata.labels ?? {},
+  nodeAddress: internalAddress(addresses.nodeNamed(pod.spec.nodeName)),
+  port: (name, protocol) => findNamedPort(pod, name, protocol),
+});
+
+const nameServerPod = (namespaces: Informer<ApiObject>): PolicyPod => ({
+  namespace: "kube-system",
+  name: "coredns",
+  labels: DNS_LABELS,
+  namespaceLabels: namespaces.get("", "kube-system")?.metadata.labels ?? {
+    "kubernetes.io/metadata.name": "kube-system",
+  },
+  nodeAddress: undefined,
+  port: findNameServerPort,
+});
+
+const isSamePod = ({ pod }: PolicyPeer, about: NamedObject): boolean =>
+  pod?.name === about.name && pod.namespace === about.namespace;
+
 const formatNames = (names: readonly string[]): Phrase =>
   names.length < 2 ? verbatim(names.join()) : say`${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 
@@ -69,7 +101,7 @@ function explainBlockedConnection(
       : say`${peerPod.name} in namespace ${peerPod.namespace}`;
   };
   const port = say`port ${destination.port}${protocol === "TCP" ? "" : ` (${protocol})`}`;
-  const isCaller = from.pod?.name === about.name && from.pod.namespace === about.namespace;
+  const isCaller = isSamePod(from, about);
   const traffic = direction === "Egress" ? say`traffic from ${pod.name}` : say`traffic to ${pod.name}`;
   return {
     about,
@@ -93,54 +125,40 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
   let policyCount = 0;
   const blockedConnections = new Map<string, TrackedConnection>();
 
-  const toPolicyPod = (pod: Pod): PolicyPod => ({
-    namespace: pod.metadata.namespace ?? "",
-    name: pod.metadata.name ?? "",
-    labels: pod.metadata.labels ?? {},
-    namespaceLabels: namespaces.get("", pod.metadata.namespace ?? "")?.metadata.labels ?? {},
-    nodeAddress: internalAddress(addresses.nodeNamed(pod.spec.nodeName)),
-    port: (name, protocol) => findNamedPort(pod, name, protocol),
-  });
-  const nameServerPod = (): PolicyPod => ({
-    namespace: "kube-system",
-    name: "coredns",
-    labels: DNS_LABELS,
-    namespaceLabels: namespaces.get("", "kube-system")?.metadata.labels ?? {
-      "kubernetes.io/metadata.name": "kube-system",
-    },
-    nodeAddress: undefined,
-    port: (name, protocol) =>
-      ({ dns: protocol === "UDP" ? 53 : undefined, "dns-tcp": protocol === "TCP" ? 53 : undefined })[name],
-  });
   const peerAt = (address: string): PolicyPeer => {
-    if (address === NAME_SERVER.address) return { address, pod: nameServerPod() };
+    if (address === NAME_SERVER.address) return { address, pod: nameServerPod(namespaces) };
     const pod = addresses.pod(address);
-    return { address, pod: pod && toPolicyPod(pod) };
+    return { address, pod: pod && toPolicyPod(pod, namespaces, addresses) };
   };
   const policiesIn = (namespace: string): readonly NetworkPolicy[] => policies.byIndex(BY_NAMESPACE, namespace);
   const evaluate = ({ from, to, protocol, snatAddress }: Omit<TrackedConnection, "since">) => {
     const peers = { from: peerAt(from), to: peerAt(to.address) };
-    return {
-      peers,
-      denial: findBlockingPolicy(
-        { ...peers, port: to.port, protocol, as: snatAddress === undefined ? undefined : peerAt(snatAddress) },
-        policiesIn,
-      ),
-    };
+    const snatPeer = snatAddress === undefined ? undefined : peerAt(snatAddress);
+    const denial = findBlockingPolicy({ ...peers, port: to.port, protocol, as: snatPeer }, policiesIn);
+    return { peers, denial };
+  };
+
+  /** Explains those of a pod's remembered connections that the current policies still block. */
+  const explain = (about: NamedObject): DecisionStatement[] => {
+    if (about.kind !== "Pod") return [];
+    return [...blockedConnections.values()].flatMap((connection) => {
+      const { peers, denial } = evaluate(connection);
+      const isInvolved = isSamePod(peers.from, about) || isSamePod(peers.to, about);
+      return denial && isInvolved ? [explainBlockedConnection(denial, peers, connection, about)] : [];
+    });
+  };
+
+  const rememberBlocked = (key: string, connection: TrackedConnection): void => {
+    if (blockedConnections.size === MAX_TRACKED_CONNECTIONS) {
+      const [oldestKey] = blockedConnections.keys();
+      blockedConnections.delete(oldestKey);
+    }
+    blockedConnections.set(key, connection);
   };
 
   const unsubscribers = [
     policies.handle({ add: () => void policyCount++, delete: () => void policyCount-- }),
-    journal.source("network", (about) => {
-      if (about.kind !== "Pod") return [];
-      return [...blockedConnections.values()].flatMap((connection) => {
-        const { peers, denial } = evaluate(connection);
-        const isInvolved = [peers.from, peers.to].some(
-          ({ pod }) => pod?.name === about.name && pod.namespace === about.namespace,
-        );
-        return denial && isInvolved ? [explainBlockedConnection(denial, peers, connection, about)] : [];
-      });
-    }),
+    journal.source("network", explain),
   ];
   return {
     allows(from, to, protocol, snatAddress) {
@@ -148,11 +166,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
       const { denial } = evaluate({ from, to, protocol, snatAddress });
       const key = `${protocol} ${from} ${to.address}:${to.port}`;
       if (!denial) blockedConnections.delete(key);
-      else if (!blockedConnections.has(key)) {
-        if (blockedConnections.size === MAX_TRACKED_CONNECTIONS)
-          blockedConnections.delete(blockedConnections.keys().next().value as string);
-        blockedConnections.set(key, { from, to, protocol, snatAddress, since: now() });
-      }
+      else if (!blockedConnections.has(key)) rememberBlocked(key, { from, to, protocol, snatAddress, since: now() });
       return denial === undefined;
     },
     stop() {

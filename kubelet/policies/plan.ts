@@ -55,8 +55,10 @@ export interface PolicyDenial {
 export type NetworkPolicy = networking.NetworkPolicy;
 
 /** Whether a policy covers a direction. By default it covers ingress, and also egress if it has egress rules. */
-const appliesTo = ({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean =>
-  (policyTypes ?? ["Ingress", ...(egress?.length ? ["Egress"] : [])]).includes(direction);
+function appliesTo({ policyTypes, egress }: networking.NetworkPolicySpec, direction: Direction): boolean {
+  if (policyTypes) return policyTypes.includes(direction);
+  return direction === "Ingress" || Boolean(egress?.length);
+}
 
 const matchesIpBlock = ({ cidr, except = [] }: networking.IPBlock, address: string): boolean =>
   isInCIDR(cidr, address) && !except.some((part) => isInCIDR(part, address));
@@ -84,17 +86,40 @@ function matchesPort(
   return wanted >= port && wanted <= (endPort ?? port);
 }
 
+/**
+ * Returns the peer that a policy's rules are matched against: the source for ingress, and the destination for egress.
+ */
+const remotePeerOf = (attempt: ConnectionAttempt, direction: Direction): PolicyPeer =>
+  direction === "Ingress" ? (attempt.as ?? attempt.from) : attempt.to;
+
+/** Whether any rule of a policy allows a connection. An empty list of peers or ports matches everything. */
 function allows({ metadata, spec = {} }: NetworkPolicy, direction: Direction, attempt: ConnectionAttempt): boolean {
   const rules =
     direction === "Ingress"
       ? spec.ingress?.map(({ from, ports }) => ({ peers: from, ports }))
       : spec.egress?.map(({ to, ports }) => ({ peers: to, ports }));
-  const other = direction === "Ingress" ? (attempt.as ?? attempt.from) : attempt.to;
+  const other = remotePeerOf(attempt, direction);
   return (rules ?? []).some(
     ({ peers = [], ports = [] }) =>
       (peers.length === 0 || peers.some((peer) => matchesPeer(peer, metadata.namespace ?? "", other))) &&
       (ports.length === 0 || ports.some((port) => matchesPort(port, attempt))),
   );
+}
+
+function findDenial(
+  direction: Direction,
+  attempt: ConnectionAttempt,
+  policiesIn: (namespace: string) => readonly NetworkPolicy[],
+): PolicyDenial | undefined {
+  const { pod } = direction === "Egress" ? attempt.from : attempt.to;
+  if (!pod || pod.nodeAddress === remotePeerOf(attempt, direction).address) return undefined;
+
+  const selecting = policiesIn(pod.namespace).filter(
+    ({ spec = {} }) => appliesTo(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),
+  );
+  const isAllowed = selecting.length === 0 || selecting.some((policy) => allows(policy, direction, attempt));
+  if (isAllowed) return undefined;
+  return { direction, pod, policies: selecting.map(({ metadata }) => metadata.name ?? "") };
 }
 
 /**
@@ -105,19 +130,6 @@ export function findBlockingPolicy(
   attempt: ConnectionAttempt,
   policiesIn: (namespace: string) => readonly NetworkPolicy[],
 ): PolicyDenial | undefined {
-  const { from, to } = attempt;
-  if (from.address === to.address) return undefined;
-  for (const [direction, selectedPeer, other] of [
-    ["Egress", from, to],
-    ["Ingress", to, attempt.as ?? from],
-  ] as const) {
-    const { pod } = selectedPeer;
-    if (!pod || pod.nodeAddress === other.address) continue;
-    const selecting = policiesIn(pod.namespace).filter(
-      ({ spec = {} }) => appliesTo(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),
-    );
-    if (selecting.length === 0 || selecting.some((policy) => allows(policy, direction, attempt))) continue;
-    return { direction, pod, policies: selecting.map(({ metadata }) => metadata.name ?? "") };
-  }
-  return undefined;
+  if (attempt.from.address === attempt.to.address) return undefined;
+  return findDenial("Egress", attempt, policiesIn) ?? findDenial("Ingress", attempt, policiesIn);
 }

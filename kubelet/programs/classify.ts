@@ -13,16 +13,12 @@ import type { LaunchConfig } from "./types.js";
  */
 const isResultPredictable = (container: ContainerSpec, probe: Probe, isSilent: boolean): boolean => {
   if (probe.exec) return succeedsWithin(probe.exec.command ?? [], probe.timeoutSeconds || 1);
+  if (isSilent) return true;
+
   const { path = "/", scheme = "HTTP" } = probe.httpGet ?? {};
-  return (
-    isSilent ||
-    (!probe.grpc &&
-      path === "/" &&
-      scheme === "HTTP" &&
-      !container.command &&
-      !container.args &&
-      hasDefaultConfig(container))
-  );
+  const isDefaultProbe = !probe.grpc && path === "/" && scheme === "HTTP";
+  const runsImageCommand = !container.command && !container.args;
+  return isDefaultProbe && runsImageCommand && hasDefaultConfig(container);
 };
 
 /** Whether any probe needs the container's program to run. */
@@ -51,11 +47,8 @@ function findWriteRestriction(
   if (!uid && !isRootReadOnly) return undefined;
   const isEmptyDir = (name: string): boolean =>
     pod.volumes?.some((volume) => volume.name === name && volume.emptyDir !== undefined) === true;
-  return {
-    uid,
-    isRootReadOnly,
-    open: volumeMounts.flatMap(({ name, mountPath, readOnly }) => (!readOnly && isEmptyDir(name) ? [mountPath] : [])),
-  };
+  const writableMounts = volumeMounts.filter(({ name, readOnly }) => !readOnly && isEmptyDir(name));
+  return { uid, isRootReadOnly, open: writableMounts.map(({ mountPath }) => mountPath) };
 }
 
 /**
@@ -84,11 +77,13 @@ export function classifyContainer(
   launchConfig: () => LaunchConfig,
 ): ProgramActivity {
   const { spec } = container;
+  // The launch configuration has the command line with its `$(VAR)` references expanded.
   const hasReferences = [...(spec.command ?? []), ...(spec.args ?? [])].some((word) => word.includes("$("));
   const { command, args } = hasReferences ? launchConfig() : spec;
   const commandContext = { places: spec.volumeMounts, restriction: findWriteRestriction(pod, spec) };
   const activity = containers.classifyCommand(resolveImage(spec.image ?? "").full, command, args, commandContext);
   if (activity === "none") return activity;
+
   const isSilent = isQuiet([...(command ?? []), ...(args ?? [])]);
   if (needsRealProbe(spec, isSilent)) return "acts";
   if (isSilent) return "waits";

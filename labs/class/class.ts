@@ -17,7 +17,7 @@ import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
 import { createClassroom } from "./classroom.js";
 import { deriveJoinCodes } from "./codes.js";
-import { type ClassRound, enroll, type LearnerAccess } from "./enrollment.js";
+import { type ClassRound, type Enrollment, enroll, type LearnerAccess } from "./enrollment.js";
 import { createCheckLimiter } from "./limits.js";
 import { assignLearnerIds, type LearnerName } from "./names.js";
 import { assignPorts } from "./ports.js";
@@ -87,59 +87,76 @@ async function chooseLab(wanted: string | undefined, roster: Roster | undefined,
   );
 }
 
-/** Starts a class. Throws UserError for invalid settings, or a system error for a port or folder. */
-export async function openClass({
+const homesFolderOf = (folder: string): string => path.join(folder, "homes");
+
+/** Returns a function that creates rounds. All rounds share the limits on concurrent checks and setups. */
+function createRoundFactory({
   folder,
-  address,
-  names: wanted,
-  lab: wantedLab,
-  port,
-  again = false,
   language,
   isLanguageSet,
-  pace,
   sandbox,
-  onProgress,
-}: ClassSettings): Promise<LabClass> {
-  await makeFolder(folder);
-  const roster = await readRoster(folder);
-  const names = wanted ?? roster?.names ?? [];
-  if (names.length === 0)
-    throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
-  const learnerNames = assignLearnerIds(names);
-  const lab = await chooseLab(wantedLab, roster, again);
-  const ports = await assignPorts(learnerNames, port, roster, address.listen);
-
-  const homesFolder = path.join(folder, "homes");
+}: ClassSettings): (lab: Lab, number: number) => ClassRound {
   const checkLimiter = createCheckLimiter();
   const setupLimiter = createLimiter(MAX_CONCURRENT_SETUPS);
-  const createRound = (lab: Lab, number: number): ClassRound => ({
+  return (lab, number) => ({
     number,
     lesson: { lab, language, isLanguageSet, schedule: checkLimiter, preparing: setupLimiter },
-    laptops: sandbox && createLaptops(homesFolder, sandbox),
+    laptops: sandbox && createLaptops(homesFolderOf(folder), sandbox),
   });
-  const firstRound = createRound(lab, (roster?.round ?? 0) + (again ? 1 : 0));
-  // Save the new round before any work is deleted, so that an interrupted start resumes with the new lab.
-  if (roster && again) await writeRoster(folder, { ...roster, lab: labReference(lab), round: firstRound.number });
+}
+
+/** Enrolls the learners and starts their clusters. `link` returns the URL of the page that a token opens. */
+function enrollAll(
+  { folder, address, pace, again = false, onProgress }: ClassSettings,
+  learnerNames: readonly LearnerName[],
+  clusterPorts: readonly (number | undefined)[],
+  firstRound: ClassRound,
+  link: (token: string) => string | undefined,
+): Promise<Enrollment[]> {
+  const homesFolder = homesFolderOf(folder);
   const startLimiter = createLimiter(MAX_CONCURRENT_STARTS);
   let readyCount = 0;
-  let pageServer: PageServer | undefined;
-  const url = (): string => `http://${urlHost(address.host)}:${pageServer?.port}/`;
-  const link = (token: string): string | undefined => pageServer && `${url()}#${token}`;
-  const enrolled = await Promise.all(
+  return Promise.all(
     learnerNames.map(async (learner, i) => {
       const folders = { folder: path.join(folder, "learners", learner.id), home: path.join(homesFolder, learner.id) };
-      const seat = { learner, ...folders, address, port: ports.clusters[i] ?? 0, pace, link };
+      const seat = { learner, ...folders, address, port: clusterPorts[i] ?? 0, pace, link };
       const enrollment = await enroll(seat, firstRound.number);
       await startLimiter(() => enrollment.join(firstRound, again));
-      if (!enrollment.error) onProgress?.(++readyCount, learnerNames.length);
+      if (!enrollment.error) {
+        readyCount++;
+        onProgress?.(readyCount, learnerNames.length);
+      }
       return enrollment;
     }),
   );
+}
+
+/** Starts a class. Throws UserError for invalid settings, or a system error for a port or folder. */
+export async function openClass(settings: ClassSettings): Promise<LabClass> {
+  const { folder, address, again = false } = settings;
+  await makeFolder(folder);
+  const roster = await readRoster(folder);
+  const names = settings.names ?? roster?.names ?? [];
+  if (names.length === 0)
+    throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
+  const learnerNames = assignLearnerIds(names);
+  const lab = await chooseLab(settings.lab, roster, again);
+  const ports = await assignPorts(learnerNames, settings.port, roster, address.listen);
+
+  const createRound = createRoundFactory(settings);
+  const firstRound = createRound(lab, (roster?.round ?? 0) + (again ? 1 : 0));
+  // Save the new round before any work is deleted, so that an interrupted start resumes with the new lab.
+  if (roster && again) await writeRoster(folder, { ...roster, lab: labReference(lab), round: firstRound.number });
+
+  let pageServer: PageServer | undefined;
+  const url = (): string => `http://${urlHost(address.host)}:${pageServer?.port}/`;
+  const link = (token: string): string | undefined => pageServer && `${url()}#${token}`;
+  const enrolled = await enrollAll(settings, learnerNames, ports.clusters, firstRound, link);
   // `enrolled` has everyone. `started` and `learners` have only those whose cluster is running.
   const started = enrolled.flatMap((learner) => (learner.access ? { learner, ...learner.access } : []));
   const learners = started.map(({ learner }) => learner);
   const failed = enrolled.flatMap(({ name, error }) => (error ? { name, error } : []));
+
   const teacherToken = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
   // Learners who are not running this time keep their ports in the roster.
   const absentLearnerPorts = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
@@ -157,12 +174,13 @@ export async function openClass({
     pageServer?.close();
     return classroom.stop();
   };
+
   try {
     if (learners.length === 0) throw failed[0]?.error;
-    // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
     const codes = deriveJoinCodes(started.map((entry) => entry.token));
     const routes = boardRoutes({ token: teacherToken, classroom, learners, enrolled, codes, url });
     const tokensByCode = new Map(codes.map((code, i) => [code, started[i].token]));
+    // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
     pageServer = await openPages(
       address.listen,
       ports.pages,

@@ -8,7 +8,15 @@ import type { PageSite } from "../../ui/server/site.js";
 import { clearClusterState } from "../engine/forget.js";
 import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";
-import { countHelp, type LabRecord, openNotebook, recordRound, recordsOf, recordVisit } from "./notes.js";
+import {
+  countHelp,
+  type LabRecord,
+  type Notebook,
+  openNotebook,
+  recordRound,
+  recordsOf,
+  recordVisit,
+} from "./notes.js";
 
 /** One run of a lab by the whole class, with the state that all learners share. */
 export interface ClassRound extends Pick<LearnerSeat, "lesson" | "laptops"> {
@@ -58,36 +66,63 @@ const NOTES_FILE = "notes.json";
  */
 const WAITING_ROUTES = ["GET lab", "GET kit", "GET film"];
 
+/** Starts a learner's cluster. First deletes its state and the home folder, if they cannot be reused for this round. */
+async function startForRound(
+  seat: EnrollmentSeat,
+  notebook: Notebook,
+  { number: roundNumber, lesson, laptops }: ClassRound,
+  again: boolean,
+): Promise<Learner> {
+  const { folder, home } = seat;
+  const { round: savedRound, lab, hasCome: hasOpenedPage, isPreparing } = notebook.current;
+  // After an interrupted start, the cluster may be half prepared, or prepared for another lab.
+  const isForOtherLab =
+    savedRound === roundNumber && !hasOpenedPage && lab !== undefined && lab.name !== lesson.lab.name;
+  if (again || savedRound < roundNumber || isPreparing || isForOtherLab) {
+    await clearClusterState(folder, (name) => name !== NOTES_FILE);
+    await rm(home, { recursive: true, force: true });
+    // Record the round last, so that after a crash the next start repeats the deletion.
+    await notebook.save((notes, now) =>
+      recordRound(isForOtherLab ? { ...notes, lab: undefined } : notes, roundNumber, now),
+    );
+  }
+  return startLearner({ ...seat, round: roundNumber, lesson, laptops, notebook });
+}
+
+/** Builds the board's row for a learner whose cluster is starting or has failed to start. */
+function rowWithoutCluster(learner: LearnerName, error: Error | undefined): ReturnType<Enrollment["row"]> {
+  // `vain` counts the checks without progress, and `quietMs` is the time since the last progress.
+  const noProgress = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
+  return { ...learner, ...noProgress, ...(error ? { error: describeError(error) } : { isStarting: true }) };
+}
+
+function rowWithProgress(learner: LearnerName, notebook: Notebook): ReturnType<Enrollment["row"]> {
+  const { step, passedSteps, missing, vain, hasCome, exam, since } = notebook.current;
+  return {
+    ...learner,
+    step,
+    passedSteps,
+    missing,
+    vain,
+    hasCome,
+    exam,
+    ...countHelp(notebook.current),
+    quietMs: Date.now() - since,
+  };
+}
+
 export async function enroll(seat: EnrollmentSeat, currentRound: number): Promise<Enrollment> {
-  const { learner, folder, home } = seat;
+  const { learner, folder } = seat;
   const notebook = await openNotebook(path.join(folder, NOTES_FILE), currentRound);
   const pendingRequests = new Set<Promise<unknown>>();
   let runningLearner: Learner | undefined;
   let access: LearnerAccess | undefined;
   let error: Error | undefined;
+  /** The page's routes. They are kept between labs, so that requests can wait for the next lab. */
   let routeNames: readonly string[] = [];
   /** Exists while the learner is between labs. `leave` creates it, and the next `join` resolves it. */
   let transition: Promise<void> | undefined;
   let endTransition = (): void => {};
-
-  /**
-   * Starts the learner's cluster. First deletes its state and the home folder, if they cannot be reused for this round.
-   */
-  async function start({ number: roundNumber, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
-    const { round: savedRound, lab, hasCome, isPreparing } = notebook.current;
-    // After an interrupted start, the cluster may be half prepared, or prepared for another lab. `hasCome` means that
-    // the learner has opened the page.
-    const isForOtherLab = savedRound === roundNumber && !hasCome && lab !== undefined && lab.name !== lesson.lab.name;
-    if (again || savedRound < roundNumber || isPreparing || isForOtherLab) {
-      await clearClusterState(folder, (name) => name !== NOTES_FILE);
-      await rm(home, { recursive: true, force: true });
-      // Record the round last, so that after a crash the next start repeats the deletion.
-      await notebook.save((notes, now) =>
-        recordRound(isForOtherLab ? { ...notes, lab: undefined } : notes, roundNumber, now),
-      );
-    }
-    return startLearner({ ...seat, port: access?.port ?? seat.port, round: roundNumber, lesson, laptops, notebook });
-  }
 
   /** Runs a request against the running cluster, and tracks it so that `leave` can wait for it. */
   async function withLearner<T>(work: (learner: Learner) => T | Promise<T>): Promise<T> {
@@ -116,7 +151,9 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     async join(round, again = false) {
       error = undefined;
       try {
-        runningLearner = await start(round, again);
+        // Keep the port of the previous round.
+        const port = access?.port ?? seat.port;
+        runningLearner = await startForRound({ ...seat, port }, notebook, round, again);
         access = { token: runningLearner.token, port: runningLearner.port, kubeconfig: runningLearner.kubeconfig };
         routeNames = Object.keys(runningLearner.site(false).routes);
       } catch (failure) {
@@ -145,25 +182,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       const routes = Object.fromEntries(routeNames.map((name) => [name, routeFor(name, isTeacher)]));
       return { ...runningLearner?.site(isTeacher), routes };
     },
-    row() {
-      if (!runningLearner) {
-        // `vain` counts the checks without progress, and `quietMs` is the time since the last progress.
-        const noProgress = { step: 0, vain: 0, quietMs: 0, hasCome: false, hints: 0, solutions: 0 };
-        return { ...learner, ...noProgress, ...(error ? { error: describeError(error) } : { isStarting: true }) };
-      }
-      const { step, passedSteps, missing, vain, hasCome, exam, since } = notebook.current;
-      return {
-        ...learner,
-        step,
-        passedSteps,
-        missing,
-        vain,
-        hasCome,
-        exam,
-        ...countHelp(notebook.current),
-        quietMs: Date.now() - since,
-      };
-    },
+    row: () => (runningLearner ? rowWithProgress(learner, notebook) : rowWithoutCluster(learner, error)),
     records: () => recordsOf(notebook.current),
     reset: () => withLearner(({ reset }) => reset()),
     async stop() {

@@ -84,6 +84,24 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
 }
 
 /**
+ * Calls `onProgress` whenever the ConfigMap with the lab's progress changes. Returns a function that stops watching.
+ */
+function watchProgress(cluster: Cluster, onProgress: (progress: StepProgress) => void): () => void {
+  const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
+    const progress = parseStep(object);
+    if (progress) onProgress(progress);
+  };
+  return cluster.informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
+}
+
+function recordProgress(notebook: Notebook, { step, passedSteps, begun }: StepProgress, stepCount: number): void {
+  void notebook.change((notes, now) => {
+    const atStep = recordStep(notes, { step: clampCount(step, stepCount), begun: clampCount(begun) }, now);
+    return recordPassedSteps(atStep, clampCount(passedSteps, stepCount));
+  });
+}
+
+/**
  * Starts or resumes the lab in a running cluster, mirrors its progress into the notebook, and builds the learner's and
  * the teacher's versions of the page.
  */
@@ -92,6 +110,7 @@ async function attachLab(
   token: string,
   { learner, folder, address, lesson, round, notebook, laptops }: LearnerSeat,
 ): Promise<Learner> {
+  // The terminal follows the language that the learner chooses on the page.
   let { language } = lesson;
   const files = path.join(lesson.lab.folder, "files");
   const laptop = laptops?.open({ learner, cluster, files, language: () => language, resetStep });
@@ -102,6 +121,7 @@ async function attachLab(
   const { name, steps, exam } = lesson.lab;
   const lab = { name, steps: steps.length, isExam: exam !== undefined };
   await notebook.save((notes) => ({ ...notes, lab, round, isPreparing: undefined }));
+
   async function finishAndRecordExam(): Promise<void> {
     if (!exam) return;
     const result = await finishExam(await loadSession());
@@ -112,30 +132,24 @@ async function attachLab(
   if (exam && resumed.progress.score) await finishAndRecordExam();
   // Migration: earlier releases stored a passed check only in the notebook, so copy it to the cluster.
   if ((notebook.current.passedSteps ?? 0) > resumed.progress.step) await recordPass(resumed);
-  const saveStepToNotebook = ({ step, passedSteps, begun }: StepProgress): void =>
-    void notebook.change((notes, now) => {
-      const atStep = recordStep(notes, { step: clampCount(step, steps.length), begun: clampCount(begun) }, now);
-      return recordPassedSteps(atStep, clampCount(passedSteps, steps.length));
-    });
-  // The lab's progress is stored in a ConfigMap.
-  const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
-    const progress = parseStep(object);
-    if (progress) saveStepToNotebook(progress);
-  };
-  const unsubscribe = cluster.informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
-  const kubeconfig = renderKubeconfig({
-    server: `https://${urlHost(address.host)}:${cluster.port}`,
-    ca: cluster.ca,
-    token: cluster.token,
-  });
+
+  const unsubscribe = watchProgress(cluster, (progress) => recordProgress(notebook, progress, steps.length));
+
   const restartSessionStep = async (current: LabSession): Promise<LabSession> => {
     const restarted = await restartStep(current);
     await laptop?.restoreKubeconfig();
     return restarted;
   };
   async function resetStep(): Promise<void> {
-    saveStepToNotebook((await restartSessionStep(await loadSession())).progress);
+    const { progress } = await restartSessionStep(await loadSession());
+    recordProgress(notebook, progress, steps.length);
   }
+
+  const kubeconfig = renderKubeconfig({
+    server: `https://${urlHost(address.host)}:${cluster.port}`,
+    ca: cluster.ca,
+    token: cluster.token,
+  });
   const clusterSite = createClusterSite(cluster, {
     ...labRoutes({
       session: loadSession,
@@ -162,6 +176,7 @@ async function attachLab(
   });
   const learnerSite = { ...site, routes: learnerRoutes };
   const teacherSite = { ...site, routes: withTeacherHints(site.routes, loadSession) };
+
   return {
     token,
     port: cluster.port,

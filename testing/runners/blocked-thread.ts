@@ -29,13 +29,13 @@ const NEW_CHILD_PROCESSES = "child_process";
 let watchdog: Worker | null | undefined;
 
 function startWatchdog(): Worker | null {
-  // the script does not exist when mockube runs from source
+  // The script does not exist when mockube runs from source.
   const script = fileURLToPath(new URL("../cluster/deadlock.js", import.meta.url));
   if (!existsSync("/proc/thread-self/children") || !existsSync(script)) return null;
   // Disable the watchdog under a debugger, because a thread at a breakpoint looks blocked.
   if (process.features.inspector && createRequire(script)("node:inspector").url()) return null;
   const worker = new Worker(script, { workerData: readlinkSync("/proc/thread-self"), execArgv: [], env: {} });
-  // watchdog errors are harmless: a blocked test just takes longer to fail
+  // Errors of the watchdog are harmless: a blocked test only takes longer to fail.
   worker.on("error", () => {}).unref();
   return worker;
 }
@@ -44,7 +44,7 @@ function startWatchdog(): Worker | null {
  * Tells the watchdog that none of the current child processes blocks this thread. That must be true, because this
  * function could not run otherwise.
  */
-function reportBackgroundCommands(isSpawning = false): void {
+function reportBackgroundCommands({ isSpawning = false } = {}): void {
   watchdog?.postMessage({ pids: childrenOfThread("thread-self"), isSpawning } satisfies BackgroundCommands);
 }
 
@@ -68,9 +68,10 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
   if (watchdog === undefined) watchdog = startWatchdog();
   reportBackgroundCommands();
   watchdog?.postMessage(watch);
+
   // The new child process does not exist yet when it is announced, so report again in a microtask.
   const onSpawn = (): void => {
-    reportBackgroundCommands(true);
+    reportBackgroundCommands({ isSpawning: true });
     void Promise.resolve().then(() => reportBackgroundCommands());
   };
   subscribe(NEW_CHILD_PROCESSES, onSpawn);
@@ -93,8 +94,11 @@ export function watchForBlocking(port: number, advice: string): BlockingWatch {
 
   const explain = (outcome: string): string =>
     `A client waited for the cluster while a test or hook blocked the cluster's thread, so ${outcome}.\nexecSync, execFileSync and spawnSync block the thread. ${advice}`;
-  const takeTermination = (): Error | undefined =>
-    Atomics.exchange(watch.terminated, 0, 0) > 0 ? new Error(explain("mockube terminated the command")) : undefined;
+  const takeTermination = (): Error | undefined => {
+    // Read the counter and reset it.
+    const terminatedCount = Atomics.exchange(watch.terminated, 0, 0);
+    return terminatedCount > 0 ? new Error(explain("mockube terminated the command")) : undefined;
+  };
 
   return {
     takeTermination,

@@ -75,7 +75,12 @@ export const createClusterPerTest = <T>(hooks: RunnerHooks<T>): ClusterPerTest =
     const start = thread
       ? () => startClusterInThread(options as ThreadOptions) as Promise<unknown> as Promise<Cluster>
       : () => startCluster(options);
-    return createCurrentClusterProxy(hooks, start);
+    const clusters = new PerTestClusters(hooks);
+    hooks.before(() => clusters.startBase(start));
+    hooks.beforeEach((test) => clusters.beginTest(test));
+    hooks.afterEach((test) => clusters.endTest(test));
+    hooks.after(() => clusters.stopBase());
+    return createCurrentClusterProxy(clusters);
   }) as ClusterPerTest;
 
 interface RunningTest<T> {
@@ -83,84 +88,106 @@ interface RunningTest<T> {
   cluster?: Cluster;
   reporter?: FailureReporter;
   /** Undoes the change of `KUBECONFIG` for this test. */
-  leave?: () => void;
+  popKubeconfig?: () => void;
 }
 
-function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promise<Cluster>): Cluster {
-  let starting: Promise<Cluster> | undefined;
-  let baseCluster: Cluster | undefined;
-  let running: RunningTest<T> | undefined;
-  let popBaseKubeconfig: (() => void) | undefined;
+/** Manages the base cluster, and its fork for the running test. */
+class PerTestClusters<T> {
+  /** Resolves to the base cluster. It is set from `startBase` until `stopBase`. */
+  starting: Promise<Cluster> | undefined;
+  private baseCluster: Cluster | undefined;
+  private popBaseKubeconfig: (() => void) | undefined;
   /**
    * Detects commands that were terminated in the user's hooks, which run against the base cluster. Test runners do not
    * signal when such a hook ends, so mockube's next `afterEach` or `after` hook reports the error.
    */
-  let baseReporter: FailureReporter | undefined;
-  const failIfError = (test: T, error: Error | undefined): void => {
-    if (!error) return;
-    if (!hooks.fail) throw error;
-    hooks.fail(test, error);
-  };
+  private baseReporter: FailureReporter | undefined;
+  private running: RunningTest<T> | undefined;
   /** The number of tests that began while another one was running. */
-  let overlappingTests = 0;
-  hooks.before(async () => {
-    starting = start();
-    baseCluster = await starting;
-    popBaseKubeconfig = pushKubeconfig(baseCluster.kubeconfigFile);
-    baseReporter = createFailureReporter(baseCluster, THREAD_ADVICE);
-  });
-  hooks.beforeEach(async (test) => {
-    if (running) {
-      overlappingTests++;
-      if (hooks.isSubtest?.(test, running.test)) return;
+  private overlappingTests = 0;
+
+  constructor(private readonly hooks: RunnerHooks<T>) {}
+
+  get current(): Cluster | undefined {
+    return this.running?.cluster ?? this.baseCluster;
+  }
+
+  async startBase(start: () => Promise<Cluster>): Promise<void> {
+    this.starting = start();
+    this.baseCluster = await this.starting;
+    this.popBaseKubeconfig = pushKubeconfig(this.baseCluster.kubeconfigFile);
+    this.baseReporter = createFailureReporter(this.baseCluster, THREAD_ADVICE);
+  }
+
+  async beginTest(test: T): Promise<void> {
+    if (this.running) {
+      this.overlappingTests++;
+      if (this.hooks.isSubtest?.(test, this.running.test)) return;
       throw new Error(CONCURRENT_TESTS_MESSAGE);
     }
+
     const state: RunningTest<T> = { test };
-    running = state;
+    this.running = state;
     try {
-      const base = await starting;
-      // waits until controllers have reacted to what hooks wrote
+      const base = await this.starting;
+      // Wait until the controllers have reacted to what the user's hooks wrote.
       await base?.settle();
       state.cluster = await base?.fork();
-      state.leave = state.cluster && pushKubeconfig(state.cluster.kubeconfigFile);
-      state.reporter = state.cluster && createFailureReporter(state.cluster, THREAD_ADVICE);
+      if (!state.cluster) return;
+      state.popKubeconfig = pushKubeconfig(state.cluster.kubeconfigFile);
+      state.reporter = createFailureReporter(state.cluster, THREAD_ADVICE);
     } catch (error) {
-      running = undefined;
+      this.running = undefined;
       throw error;
     }
-  });
-  hooks.afterEach(async (test) => {
-    // A subtest or a rejected concurrent test has ended. It has no cluster of its own to stop.
-    if (overlappingTests > 0) {
-      overlappingTests--;
-      return failIfError(test, running?.reporter?.takeTermination());
+  }
+
+  async endTest(test: T): Promise<void> {
+    if (this.overlappingTests > 0) {
+      // A subtest or a rejected concurrent test has ended. It has no cluster of its own to stop.
+      this.overlappingTests--;
+      this.failIfError(test, this.running?.reporter?.takeTermination());
+      return;
     }
-    const { cluster, reporter } = running ?? {};
-    running?.leave?.();
-    running = undefined;
+
+    const { cluster, reporter, popKubeconfig } = this.running ?? {};
+    popKubeconfig?.();
+    this.running = undefined;
     if (!cluster || !reporter) return;
-    await hooks.explain(test, reporter);
+
+    await this.hooks.explain(test, reporter);
     reporter.stop();
     await cluster.stop();
-    failIfError(test, reporter.takeTermination() ?? baseReporter?.takeTermination());
-  });
-  hooks.after(async () => {
-    const lastStart = starting;
-    starting = undefined;
-    baseCluster = undefined;
-    popBaseKubeconfig?.();
+    this.failIfError(test, reporter.takeTermination() ?? this.baseReporter?.takeTermination());
+  }
+
+  async stopBase(): Promise<void> {
+    const lastStart = this.starting;
+    this.starting = undefined;
+    this.baseCluster = undefined;
+    this.popBaseKubeconfig?.();
     const startedCluster = await lastStart?.catch(() => {});
     await startedCluster?.stop();
-    baseReporter?.stop();
-    const termination = baseReporter?.takeTermination();
+
+    this.baseReporter?.stop();
+    const termination = this.baseReporter?.takeTermination();
     if (termination) throw termination;
-  });
-  const currentCluster = (): Cluster | undefined => running?.cluster ?? baseCluster;
+  }
+
+  private failIfError(test: T, error: Error | undefined): void {
+    if (!error) return;
+    if (!this.hooks.fail) throw error;
+    this.hooks.fail(test, error);
+  }
+}
+
+function createCurrentClusterProxy<T>(clusters: PerTestClusters<T>): Cluster {
   return new Proxy({} as Cluster, {
     get(_, name) {
-      const cluster = currentCluster();
+      const cluster = clusters.current;
       if (cluster) return Reflect.get(cluster, name);
-      const pendingStart = starting;
+
+      const pendingStart = clusters.starting;
       if (pendingStart && ASYNC_METHODS.has(name))
         return async (...args: unknown[]) => Reflect.get(await pendingStart, name)(...args);
       // Do not throw for the properties that are read when the proxy is printed or awaited.
@@ -169,9 +196,9 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
         `cluster.${name}: there is no cluster yet. It starts before the first test: use it in tests and hooks`,
       );
     },
-    has: (_, name) => name in (currentCluster() ?? {}),
+    has: (_, name) => name in (clusters.current ?? {}),
     // These traps make `{ ...cluster }` work.
-    ownKeys: () => Reflect.ownKeys(currentCluster() ?? {}),
-    getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(currentCluster() ?? {}, name),
+    ownKeys: () => Reflect.ownKeys(clusters.current ?? {}),
+    getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(clusters.current ?? {}, name),
   });
 }

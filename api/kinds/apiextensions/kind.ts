@@ -69,14 +69,16 @@ class DefinedVersions implements Versions {
   }
 
   find(apiVersion: string): Kind | undefined {
+    const cached = this.#kinds.get(apiVersion);
+    if (cached) return cached;
+
     const { group, versions } = this.definition.spec;
-    let kind = this.#kinds.get(apiVersion);
     this.#versions ??= new Map(versions?.map((version) => [`${group}/${version.name}`, version]));
-    const version = kind ? undefined : this.#versions.get(apiVersion);
-    if (version) {
-      kind = makeKind(this.definition, version, this);
-      this.#kinds.set(apiVersion, kind);
-    }
+    const version = this.#versions.get(apiVersion);
+    if (!version) return undefined;
+
+    const kind = makeKind(this.definition, version, this);
+    this.#kinds.set(apiVersion, kind);
     return kind;
   }
 }
@@ -97,6 +99,17 @@ class LazySchema implements CustomSchema {
   }
 }
 
+/** The getters postpone parsing the schema until an object is validated. */
+const lazyObjectRules = (schema: LazySchema, scale: CustomResourceSubresourceScale | undefined): ObjectRules => ({
+  get schema() {
+    return schema.structural;
+  },
+  scale,
+  get validateRules() {
+    return createRuleValidator(schema.structural);
+  },
+});
+
 function makeKind(
   definition: CustomResourceDefinition,
   version: CustomResourceDefinitionVersion,
@@ -106,24 +119,19 @@ function makeKind(
   const { group } = spec;
   const names = status?.acceptedNames?.plural ? status.acceptedNames : spec.names;
   const { subresources, selectableFields } = version;
+
+  const reversedGroup = group.split(".").reverse().join(".");
   const schema = new LazySchema(
-    `${group.split(".").reverse().join(".")}.${version.name}.${names.kind}`,
+    `${reversedGroup}.${version.name}.${names.kind}`,
     version.schema?.openAPIV3Schema ?? { "x-kubernetes-preserve-unknown-fields": true },
   );
-  const rules: ObjectRules = {
-    get schema() {
-      return schema.structural;
-    },
-    scale: subresources?.scale,
-    get validateRules() {
-      return createRuleValidator(schema.structural);
-    },
-  };
+  const rules = lazyObjectRules(schema, subresources?.scale);
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
   const storageVersion = spec.versions?.find((item) => item.storage);
   // `readBack` applies the defaults that an object gets when it is read from storage. Only the storage version needs
   // it, because objects of other versions get those defaults when they are converted for storage.
   const readBack = storageVersion?.name === version.name ? defaults : undefined;
+
   return {
     group,
     version: version.name,
@@ -174,8 +182,9 @@ const createStatusSubresource = (rules: ObjectRules, readBack: Kind["readBack"])
   resetFields: [["metadata"], ["spec"]],
   prepareForUpdate(object, old) {
     const { managedFields } = object.metadata;
-    for (const key of new Set([...Object.keys(object), ...Object.keys(old)]))
+    for (const key of new Set([...Object.keys(object), ...Object.keys(old)])) {
       if (key !== "status") setOwnProperty(object, key, old[key]);
+    }
     object.metadata = { ...old.metadata, managedFields };
     // Reapply the defaults of a removed status, as upstream does when it reads the object from storage.
     if (object.status === undefined) readBack?.(object);
@@ -196,16 +205,17 @@ function createFieldGetter(path: string): (object: ApiObject) => string {
   };
 }
 
+/** Reads a replica count, truncated to int32. Returns undefined if it is missing or invalid. */
+function readReplicaCount(object: ApiObject, path: string): number | undefined {
+  const found = nestedNumber(object, path);
+  return "fault" in found || found.value === undefined ? undefined : Number(found.value) | 0;
+}
+
 function createScaleSubresource(
   { specReplicasPath, statusReplicasPath, labelSelectorPath }: CustomResourceSubresourceScale,
   { group, versions }: CustomResourceDefinition["spec"],
 ): ScaleSubresource {
   const replicasPath = partsOf(specReplicasPath);
-  // Reads a replica count, truncated to int32.
-  const readNumber = (object: ApiObject, path: string): number | undefined => {
-    const found = nestedNumber(object, path);
-    return "fault" in found || found.value === undefined ? undefined : Number(found.value) | 0;
-  };
   return {
     replicasPath,
     replicasPaths: Object.fromEntries(
@@ -220,7 +230,7 @@ function createScaleSubresource(
       for (const result of found) if ("fault" in result) return result.fault;
       return undefined;
     },
-    getReplicas: (object) => readNumber(object, specReplicasPath),
+    getReplicas: (object) => readReplicaCount(object, specReplicasPath),
     setReplicas(object, replicas) {
       let parent: JsonMap = object;
       for (const part of replicasPath.slice(0, -1)) {
@@ -229,9 +239,10 @@ function createScaleSubresource(
       }
       setOwnProperty(parent, replicasPath[replicasPath.length - 1], replicas);
     },
-    getStatusReplicas: (object) => readNumber(object, statusReplicasPath) ?? 0,
-    getSelector: (object) => {
-      const found = labelSelectorPath ? nestedText(object, labelSelectorPath) : { value: "" };
+    getStatusReplicas: (object) => readReplicaCount(object, statusReplicasPath) ?? 0,
+    getSelector(object) {
+      if (!labelSelectorPath) return "";
+      const found = nestedText(object, labelSelectorPath);
       return "fault" in found ? "" : ((found.value as string | undefined) ?? "");
     },
   };
@@ -267,5 +278,6 @@ function defaultDeprecationWarning({ spec }: CustomResourceDefinition, version: 
     .filter((item) => item.served && !item.deprecated && compareVersions(item.name, version) < 0)
     .map(({ name }) => name);
   const [newest] = newerVersions.sort(compareVersions);
-  return `${group}/${version} ${names.kind} is deprecated${newest ? `; use ${group}/${newest} ${names.kind}` : ""}`;
+  const advice = newest ? `; use ${group}/${newest} ${names.kind}` : "";
+  return `${group}/${version} ${names.kind} is deprecated${advice}`;
 }

@@ -14,21 +14,27 @@ import type {
 import { validateLabelSelectorRequirement } from "../validation/metadata.js";
 
 export const validateSubjectAccessReview = (review: SubjectAccessReview, { features }: Release): FieldError[] => [
-  ...validateSpec(review.spec ?? {}, true, features),
+  ...validateSpec(review.spec ?? {}, features, { needsSubject: true }),
   ...validateEmptyMetadata(review),
 ];
 
 export const validateSelfSubjectAccessReview = (
   review: SelfSubjectAccessReview,
   { features }: Release,
-): FieldError[] => [...validateSpec(review.spec ?? {}, false, features), ...validateEmptyMetadata(review)];
+): FieldError[] => [
+  ...validateSpec(review.spec ?? {}, features, { needsSubject: false }),
+  ...validateEmptyMetadata(review),
+];
 
 export function validateLocalSubjectAccessReview(
   review: LocalSubjectAccessReview,
   { features }: Release,
 ): FieldError[] {
   const spec = review.spec ?? {};
-  const errors = [...validateSpec(spec, true, features), ...validateEmptyMetadata(review, "namespace")];
+  const errors = [
+    ...validateSpec(spec, features, { needsSubject: true }),
+    ...validateEmptyMetadata(review, "namespace"),
+  ];
   const namespace: string = spec.resourceAttributes?.namespace ?? "";
   if (spec.resourceAttributes && namespace !== (review.metadata.namespace ?? ""))
     errors.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
@@ -46,24 +52,29 @@ export function validateLocalSubjectAccessReview(
 /** Converts the attributes to Go's field names, which error messages use. */
 const toInternal = ({ path = "", verb = "" }: NonResourceAttributes) => ({ Path: path, Verb: verb });
 
-function validateSpec(
-  { resourceAttributes, nonResourceAttributes, user, groups }: SubjectAccessReviewSpec,
-  needsSubject: boolean,
+/** Checks that exactly one kind of attributes is set. */
+function validateAttributeChoice(
+  { resourceAttributes, nonResourceAttributes }: SubjectAccessReviewSpec,
   features: Features,
 ): FieldError[] {
-  const errors: FieldError[] = [];
-  const exactlyOne = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
   const hasBoth = resourceAttributes && nonResourceAttributes;
   const hasNeither = !resourceAttributes && !nonResourceAttributes;
-  if (hasBoth || hasNeither) {
-    const value = nonResourceAttributes && toInternal(nonResourceAttributes);
-    if (features.CorrectedValidationErrors) errors.push(invalid("spec", value, exactlyOne));
-    else if (value)
-      errors.push(
-        invalid("spec.nonResourceAttributes", value, "cannot be specified in combination with resourceAttributes"),
-      );
-    else errors.push(invalid("spec.resourceAttributes", null, exactlyOne));
-  }
+  if (!hasBoth && !hasNeither) return [];
+
+  const exactlyOne = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
+  const value = nonResourceAttributes && toInternal(nonResourceAttributes);
+  if (features.CorrectedValidationErrors) return [invalid("spec", value, exactlyOne)];
+  if (hasNeither) return [invalid("spec.resourceAttributes", null, exactlyOne)];
+  return [invalid("spec.nonResourceAttributes", value, "cannot be specified in combination with resourceAttributes")];
+}
+
+function validateSpec(
+  spec: SubjectAccessReviewSpec,
+  features: Features,
+  { needsSubject }: { readonly needsSubject: boolean },
+): FieldError[] {
+  const { resourceAttributes, user, groups } = spec;
+  const errors = validateAttributeChoice(spec, features);
   if (needsSubject && !user && !groups?.length)
     errors.push(invalid("spec.user", "", "at least one of user or group must be specified"));
   return [...errors, ...validateSelectors(resourceAttributes)];

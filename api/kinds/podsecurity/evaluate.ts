@@ -70,34 +70,35 @@ const RESTRICTED: PodSecurityChecks = {
   seccompProfile: { 19: requiredSeccompProfile, 25: unless(isForWindows, requiredSeccompProfile) },
 };
 
+/** Returns the minor versions in which a check's variants were introduced, in ascending order. */
+const minorsOf = (variants: PodSecurityChecks[string]): number[] => Object.keys(variants).map(Number);
+
 /**
  * The newest Kubernetes minor version that changed a check. All later versions, including `latest`, use the checks of
  * this version.
  */
 const NEWEST_MINOR = Math.max(
-  ...[BASELINE, RESTRICTED].flatMap((checks) =>
-    Object.values(checks).flatMap((versions) => Object.keys(versions).map(Number)),
-  ),
+  ...Object.values(BASELINE).flatMap(minorsOf),
+  ...Object.values(RESTRICTED).flatMap(minorsOf),
 );
 
 /** Picks each check's newest variant that applies to a minor version. Checks that were added later are left out. */
 function checksForVersion(checks: PodSecurityChecks, version: number): Map<string, PodSecurityCheck> {
-  const found = Object.entries(checks).flatMap(([name, versions]): [string, PodSecurityCheck][] => {
-    const since = Math.max(
-      ...Object.keys(versions)
-        .map(Number)
-        .filter((minor) => minor <= version),
-    );
-    return versions[since] ? [[name, versions[since]]] : [];
-  });
-  return new Map(found);
+  const selected = new Map<string, PodSecurityCheck>();
+  for (const [name, variants] of Object.entries(checks)) {
+    const since = minorsOf(variants).findLast((minor) => minor <= version);
+    if (since !== undefined) selected.set(name, variants[since]);
+  }
+  return selected;
 }
 
 function composeChecks(level: Standard["level"], version: number): readonly PodSecurityCheck[] {
   const baseline = checksForVersion(BASELINE, version);
   if (level === "baseline") return [...baseline.values()];
+
   const restricted = checksForVersion(RESTRICTED, version);
-  return [...[...baseline].filter(([name]) => !restricted.has(name)).map(([, check]) => check), ...restricted.values()];
+  for (const overriddenName of restricted.keys()) baseline.delete(overriddenName);
+  return [...baseline.values(), ...restricted.values()];
 }
 
 const checksCache = new Map<string, readonly PodSecurityCheck[]>();

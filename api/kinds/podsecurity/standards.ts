@@ -77,11 +77,24 @@ export interface NamespacePolicy {
 
 type PolicyLabels = Readonly<Record<string, string>>;
 
+/**
+ * If the namespace has an `enforce` label but no `warn` label, raises the warning level to the enforced level. Users
+ * who create a workload are then warned that its pods will be rejected.
+ */
+function effectiveWarnStandard(labels: PolicyLabels, enforce: Standard, warn: Standard): Standard {
+  const hasEnforceLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
+  const hasWarnLevel = LABELS.warn.level in labels;
+  if (!hasEnforceLevel || hasWarnLevel || !isStricter(enforce.level, warn.level)) return warn;
+  const version = LABELS.warn.version in labels ? warn.version : enforce.version;
+  return { level: enforce.level, version };
+}
+
 /** Parses the Pod Security policy from a namespace's labels. If a label is missing, its value comes from `defaults`. */
 export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
     return { policy: defaults, errors };
+
   /** Returns a label's value, or undefined if it is absent. For an invalid value, records an error and returns "". */
   const readLabel = (label: string, validate: typeof validateLevel): string | undefined => {
     const value = labels[label];
@@ -99,14 +112,9 @@ export function parsePolicy(labels: PolicyLabels | undefined, defaults: ModeStan
       version: version || LATEST,
     };
   };
+
   const enforce = readStandard("enforce");
   const audit = readStandard("audit");
-  const warn = readStandard("warn");
-  const hasEnforceLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
-  // If the namespace has an `enforce` label but no `warn` label, raise the warning level to the enforced level. Users
-  // who create a workload are then warned that its pods will be rejected.
-  if (!hasEnforceLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level))
-    return { policy: { enforce, audit, warn }, errors };
-  const version = LABELS.warn.version in labels ? warn.version : enforce.version;
-  return { policy: { enforce, audit, warn: { level: enforce.level, version } }, errors };
+  const warn = effectiveWarnStandard(labels, enforce, readStandard("warn"));
+  return { policy: { enforce, audit, warn }, errors };
 }

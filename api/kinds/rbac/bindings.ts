@@ -16,8 +16,9 @@ import { nameIsRbacName, RBAC_GROUP } from "./common.js";
 export function defaultBinding(object: RoleBinding): void {
   object.roleRef ??= emptyStruct();
   object.roleRef.apiGroup ||= RBAC_GROUP;
-  for (const subject of object.subjects ?? [])
+  for (const subject of object.subjects ?? []) {
     if (subject.kind === "User" || subject.kind === "Group") subject.apiGroup ||= RBAC_GROUP;
+  }
 }
 
 /** Validates roleRef and subjects; `roleKinds` are the kinds that roleRef may have. */
@@ -54,13 +55,13 @@ export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding):
     Name: name,
   });
   const roleRef = toInternal(object.roleRef ?? {});
-  return JSON.stringify(roleRef) === JSON.stringify(toInternal(old.roleRef ?? {}))
-    ? []
-    : [
-        revisedBy("CorrectedValidationErrors", invalid("roleRef", roleRef, "cannot change roleRef"), () =>
-          invalid("roleRef", roleRef, FIELD_IS_IMMUTABLE),
-        ),
-      ];
+  const oldRoleRef = toInternal(old.roleRef ?? {});
+  if (JSON.stringify(roleRef) === JSON.stringify(oldRoleRef)) return [];
+
+  const errorWith = (message: string): FieldError => invalid("roleRef", roleRef, message);
+  return [
+    revisedBy("CorrectedValidationErrors", errorWith("cannot change roleRef"), () => errorWith(FIELD_IS_IMMUTABLE)),
+  ];
 }
 
 /** Creates the `kubectl get` printer for bindings. `kind` appears in the column descriptions. */

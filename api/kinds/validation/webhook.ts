@@ -8,12 +8,11 @@ import type { WebhookClientConfig } from "../schema/api/admissionregistration.v1
 
 const FORM = "; desired format: https://host[/path]";
 
-function validateWebhookURL(path: string, text: string, forceHttps: boolean): FieldError[] {
+function validateWebhookURL(path: string, text: string): FieldError[] {
   const url = parseURL(text);
   if ("error" in url) return [required(path, `url must be a valid URL: ${url.error}${FORM}`)];
   const errors: FieldError[] = [];
-  if (forceHttps && url.scheme !== "https")
-    errors.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORM}`));
+  if (url.scheme !== "https") errors.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORM}`));
   if (url.host === "") errors.push(invalid(path, url.host, `host must be specified${FORM}`));
   if (url.user !== undefined) errors.push(invalid(path, url.user, "user information is not permitted in the URL"));
   if (url.fragment !== "") errors.push(invalid(path, url.fragment, "fragments are not permitted in the URL"));
@@ -33,24 +32,21 @@ function validateServicePath(path: string, urlPath: string): FieldError[] {
   return errors;
 }
 
-function validateWebhookService(
-  fieldPath: string,
-  namespace: string,
-  name: string,
-  path: string | null | undefined,
-  port: number,
-): FieldError[] {
+function validateWebhookService(fieldPath: string, service: NonNullable<WebhookClientConfig["service"]>): FieldError[] {
+  const { name, namespace, path } = service;
   const errors: FieldError[] = [];
-  if (name === "") errors.push(required(`${fieldPath}.name`));
-  if (namespace === "") errors.push(required(`${fieldPath}.namespace`));
+  // Upstream passes name and namespace in the wrong order, so each error names the other field.
+  if (!namespace) errors.push(required(`${fieldPath}.name`));
+  if (!name) errors.push(required(`${fieldPath}.namespace`));
+
+  const port = service.port ?? 0;
   const messages = isValidPortNum(port);
   if (messages.length > 0) errors.push(invalid(`${fieldPath}.port`, port, `port is not valid: ${messages.join(", ")}`));
   return path === undefined || path === null ? errors : [...errors, ...validateServicePath(`${fieldPath}.path`, path)];
 }
 
 /**
- * Validates the review versions that a webhook accepts. With `requiresKnownVersion`, at least one must be supported. `missing` is the
- * error detail for an empty list.
+ * Validates the review versions that a webhook accepts. With `requiresKnownVersion`, at least one must be supported.
  */
 export function validateReviewVersions(
   versions: readonly string[],
@@ -73,14 +69,7 @@ export function validateReviewVersions(
 /** Validates a webhook's URL or Service reference. */
 export function validateWebhookClient({ url, service }: WebhookClientConfig, path: string): FieldError[] {
   const hasUrl = url !== undefined && url !== null;
-  if (hasUrl === Boolean(service)) return [required(path, "exactly one of url or service is required")];
-  if (!service) return validateWebhookURL(`${path}.url`, url as string, true);
-  // Upstream passes name and namespace in the wrong order, so each error names the other field.
-  return validateWebhookService(
-    `${path}.service`,
-    service.name ?? "",
-    service.namespace ?? "",
-    service.path,
-    service.port ?? 0,
-  );
+  if (hasUrl && !service) return validateWebhookURL(`${path}.url`, url);
+  if (service && !hasUrl) return validateWebhookService(`${path}.service`, service);
+  return [required(path, "exactly one of url or service is required")];
 }

@@ -8,13 +8,19 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
-import { connect as connectSafely, type TLSSocket } from "node:tls";
+import { connect as connectTls, type TLSSocket } from "node:tls";
 import type { PodLogOptions } from "../../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Node, PODS, type Pod } from "../../../client/api.js";
 import type { Informers } from "../../../client/client.js";
 import type { KubeletEndpoint } from "../../../kubelet/node/status.js";
 import type { KeyAndCert } from "../../../server/auth/ca.js";
-import type { ContainerReference, LogStream, StreamingRuntime } from "../../../server/streams/pods.js";
+import type {
+  CommandStreams,
+  ContainerReference,
+  LogStream,
+  StreamingRuntime,
+  TerminalSize,
+} from "../../../server/streams/pods.js";
 import { execOverWebSocket, portForwardOverWebSocket } from "./streams.js";
 
 const DIAL_TIMEOUT_MS = 30_000;
@@ -31,23 +37,45 @@ function kubeletAddress(node: Node | undefined): KubeletEndpoint | undefined {
 
 const unreachable = (): Error => Object.assign(new Error("connect: no route to host"), { code: "EHOSTUNREACH" });
 
+const LOG_PARAMETERS = [
+  "follow",
+  "limitBytes",
+  "previous",
+  "sinceSeconds",
+  "sinceTime",
+  "stream",
+  "tailLines",
+  "timestamps",
+] as const;
+
 /** Encodes `pods/log` options as a query string for the kubelet. */
 function logQuery(options: PodLogOptions): string {
   const query = new URLSearchParams();
-  for (const name of [
-    "follow",
-    "limitBytes",
-    "previous",
-    "sinceSeconds",
-    "sinceTime",
-    "stream",
-    "tailLines",
-    "timestamps",
-  ] as const) {
+  for (const name of LOG_PARAMETERS) {
     const value = options[name];
     if (value !== undefined && value !== null) query.set(name, String(value));
   }
   return query.size > 0 ? `?${query}` : "";
+}
+
+const containerPath = (root: string, { namespace, pod, container }: ContainerReference): string =>
+  `/${root}/${namespace}/${pod}/${container}`;
+
+/** Builds the path and query of an exec request, or of an attach request if `command` is empty. */
+function execOrAttachPath(
+  target: ContainerReference,
+  command: readonly string[],
+  { stdin, stdout, stderr }: CommandStreams,
+  terminal: TerminalSize | undefined,
+): string {
+  const query = new URLSearchParams({
+    ...(stdin && { input: "1" }),
+    ...(stdout && { output: "1" }),
+    ...(stderr && { error: "1" }),
+    ...(terminal && { tty: "1" }),
+  });
+  for (const arg of command) query.append("command", arg);
+  return `${containerPath(command.length > 0 ? "exec" : "attach", target)}?${query}`;
 }
 
 /**
@@ -61,32 +89,21 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
    */
   const dial = async ({ address: host, port }: KubeletEndpoint): Promise<TLSSocket> => {
     const { key, cert } = identity();
-    const socket = connectSafely({ host, port, key, cert, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
+    const socket = connectTls({ host, port, key, cert, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });
     const timer = setTimeout(() => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)), DIAL_TIMEOUT_MS);
     await once(socket, "secureConnect").finally(() => clearTimeout(timer));
     return socket;
   };
+
   const dialPodKubelet = (namespace: string, name: string): Promise<Duplex> => {
     const pod = informers().informer<Pod>(PODS).get(namespace, name);
-    const endpoint = kubeletAddress(
-      informers()
-        .informer<Node>(NODES)
-        .get("", pod?.spec.nodeName ?? ""),
-    );
+    const nodeName = pod?.spec.nodeName ?? "";
+    const endpoint = kubeletAddress(informers().informer<Node>(NODES).get("", nodeName));
     return endpoint ? dial(endpoint) : Promise.reject(unreachable());
   };
-  const containerPath = (root: string, { namespace, pod, container }: ContainerReference): string =>
-    `/${root}/${namespace}/${pod}/${container}`;
+
   const execOrAttach: StreamingRuntime["exec"] = async (target, command, streams, terminal) => {
-    const { stdin, stdout, stderr } = streams;
-    const query = new URLSearchParams({
-      ...(stdin && { input: "1" }),
-      ...(stdout && { output: "1" }),
-      ...(stderr && { error: "1" }),
-      ...(terminal && { tty: "1" }),
-    });
-    for (const arg of command) query.append("command", arg);
-    const path = `${containerPath(command.length > 0 ? "exec" : "attach", target)}?${query}`;
+    const path = execOrAttachPath(target, command, streams, terminal);
     return execOverWebSocket(await dialPodKubelet(target.namespace, target.pod), path, streams, terminal);
   };
 
@@ -101,6 +118,7 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
       const [response] = await once(logRequest, "response");
       const end = (): void => void connection.destroy();
       if (response.statusCode === 200) return Object.assign(response, { end });
+
       let text = "";
       for await (const chunk of response.setEncoding("utf8")) text += chunk;
       end();
@@ -119,7 +137,7 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
       const endpoint = nodes
         .map(kubeletAddress)
         .find((candidate) => candidate?.address === address && candidate.port === port);
-      // only kubelets are reachable from here, not pod IPs
+      // Only kubelets are reachable from here, not pod IPs.
       if (!endpoint) throw unreachable();
       return dial(endpoint);
     },

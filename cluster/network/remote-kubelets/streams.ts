@@ -84,6 +84,7 @@ export async function execOverWebSocket(
   channels.listen(ERROR, (bytes) => {
     status += bytes;
   });
+
   const outputs = [channels.reader(STDOUT), channels.reader(STDERR)];
   for (const [i, stream] of [streams.stdout, streams.stderr].entries()) {
     if (stream) outputs[i].pipe(stream, { end: false });
@@ -91,15 +92,20 @@ export async function execOverWebSocket(
   }
   if (streams.stdin) {
     const input = streams.stdin.pipe(channels.writer(STDIN));
-    input.once("finish", () => protocol === V5_PROTOCOL && messages.send(Buffer.of(CLOSE, STDIN)));
+    input.once("finish", () => {
+      if (protocol === V5_PROTOCOL) messages.send(Buffer.of(CLOSE, STDIN));
+    });
   }
+
   const resize = ({ columns, rows }: TerminalSize): void =>
     channels.send(RESIZE, Buffer.from(JSON.stringify({ Width: columns, Height: rows })));
   if (terminal) resize(terminal);
+
+  const waitForBufferedOutput = (): Promise<unknown> =>
+    Promise.all(outputs.map((output) => finished(output).catch(() => {})));
   return {
     exited: once(socket, "close")
-      // flush buffered output first
-      .then(() => Promise.all(outputs.map((output) => finished(output).catch(() => {}))))
+      .then(waitForBufferedOutput)
       .then(() => parseExitCode(status)),
     resize,
     end: () => socket.terminate(),
@@ -109,15 +115,18 @@ export async function execOverWebSocket(
 // The channel numbers of a forwarded port.
 const DATA = 0;
 const PORT_ERROR = 1;
+const PORT_CHANNEL_COUNT = 2;
 /** The first message on the data and error channels is the port number, in two bytes. */
 const PORT_BYTES = 2;
 
 /** Opens a forwarded port. `path` must name exactly one port in its query. */
 export async function portForwardOverWebSocket(connection: Duplex, path: string): Promise<Duplex> {
   const opened = await openSocket(connection, path, [V4_PROTOCOL]);
-  const channels = new Channels(opened, 2, systemClock);
+  const channels = new Channels(opened, PORT_CHANNEL_COUNT, systemClock);
   const readable = channels.reader(DATA);
   const portStream = Duplex.from({ readable, writable: channels.writer(DATA) });
+
+  // Skip the port number on both channels.
   let isPortHeader = true;
   channels.listen(PORT_ERROR, (bytes) => {
     if (!isPortHeader) portStream.destroy(new Error(bytes.toString()));
@@ -125,6 +134,7 @@ export async function portForwardOverWebSocket(connection: Duplex, path: string)
   });
   if (readable.readableLength < PORT_BYTES) await once(readable, "readable");
   readable.read(PORT_BYTES);
+
   portStream.once("close", () => opened.socket.terminate());
   return portStream;
 }

@@ -32,6 +32,7 @@ const KEY_SUGGESTIONS = new Map<string, FlagKey>([
 
 function describeUnknownKey(key: string): string {
   const camelCase = key.replace(/^-+/, "").replace(/[-_](.)/g, (_, letter: string) => letter.toUpperCase());
+  // The flag `--no-page`, for example, is written `page: false` in a config file.
   const negated = camelCase.replace(/^no([A-Z])/, (_, letter: string) => letter.toLowerCase());
   const suggestion =
     negated !== camelCase && isFlagKey(negated)
@@ -63,11 +64,17 @@ function suggestValue(schema: ValueSchema, value: unknown): string {
 
 const MAX_LISTED_CHOICES = 10;
 
+function describeExpected(schema: ValueSchema): string {
+  if (!schema.enum) return SCHEMA_TYPES[schema.type].expected;
+  return schema.enum.length > MAX_LISTED_CHOICES ? "a known name" : joinWithOr(schema.enum);
+}
+
 function assertType(schema: ValueSchema, value: unknown): void {
-  const { expected, isValid } = SCHEMA_TYPES[schema.type];
-  if (isValid(value) && (schema.enum?.includes(String(value)) ?? true)) return;
-  const choices = schema.enum && (schema.enum.length > MAX_LISTED_CHOICES ? "a known name" : joinWithOr(schema.enum));
-  throw new Error(`must be ${choices ?? expected}, not ${formatOptionValue(value)}.${suggestValue(schema, value)}`);
+  const hasRightType = SCHEMA_TYPES[schema.type].isValid(value);
+  if (hasRightType && (!schema.enum || schema.enum.includes(String(value)))) return;
+  throw new Error(
+    `must be ${describeExpected(schema)}, not ${formatOptionValue(value)}.${suggestValue(schema, value)}`,
+  );
 }
 
 /**
@@ -82,6 +89,8 @@ function decodeValue(key: FlagKey, value: unknown, folder: string, report: Repor
       return report(path, `${key}: ${(error as Error).message}`);
     }
   };
+
+  const isList = schema.items !== undefined;
   const itemSchema = schema.items ?? schema.additionalProperties;
   // YAML reads a list or map as null if all its entries are commented out. Treat that as unset.
   if (itemSchema && value === null) return undefined;
@@ -89,15 +98,17 @@ function decodeValue(key: FlagKey, value: unknown, folder: string, report: Repor
     assertType(schema, value);
     if (!parse) return value;
     if (!itemSchema) return parse(String(value));
+
     const items = Object.entries(value as object).map(([name, item]) =>
       tryOrReport([key, name], () => {
         assertType(itemSchema, item);
         // Called only to throw for an unknown controller name.
         if (key === "controllers" && item !== "none") createControllerFilter([item]);
-        return parse(schema.items ? item : `${name}=${item}`, undefined, folder);
+        return parse(isList ? item : `${name}=${item}`, undefined, folder);
       }),
     );
-    return schema.items ? items.flat() : Object.assign({}, ...items);
+    // Each item was parsed into a list or map of its own, so merge them.
+    return isList ? items.flat() : Object.assign({}, ...items);
   });
 }
 
@@ -116,6 +127,14 @@ function decodeNodePools(pools: unknown, report: ReportConfigProblem): unknown {
   return pools;
 }
 
+function reportConflicts(values: FlagValues, report: ReportConfigProblem): void {
+  const keys = activeKeys(values);
+  for (const [i, key] of keys.entries()) {
+    const other = keys.slice(0, i).find((earlier) => areInConflict(key, earlier));
+    if (other) report([key], `${key} cannot be used with ${other}. Remove one of them.`);
+  }
+}
+
 /**
  * Converts a parsed config file to flag values, resolving paths against `folder`. The result is valid only if no
  * problem was reported.
@@ -129,6 +148,7 @@ export function decodeConfig(content: object, folder: string, report: ReportConf
     report(["apiVersion"], `a mockube config file has no apiVersion. ${advice}`);
     return {};
   }
+
   const entries: [FlagKey, unknown][] = [];
   for (const [key, value] of Object.entries(content)) {
     if (key === "nodePools" && typeof value !== "string") entries.push([key, decodeNodePools(value, report)]);
@@ -136,10 +156,6 @@ export function decodeConfig(content: object, folder: string, report: ReportConf
     else if (key !== "$schema") report([key], describeUnknownKey(key));
   }
   const values: FlagValues = Object.fromEntries(entries.filter(([, value]) => value !== undefined));
-  const keys = activeKeys(values);
-  for (const [i, key] of keys.entries()) {
-    const other = keys.slice(0, i).find((earlier) => areInConflict(key, earlier));
-    if (other) report([key], `${key} cannot be used with ${other}. Remove one of them.`);
-  }
+  reportConflicts(values, report);
   return resolveFlagPaths(values, (file) => resolveConfigPath(folder, file));
 }

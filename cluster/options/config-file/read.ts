@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { buffer } from "node:stream/consumers";
-import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
+import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from "yaml";
 import { textOfFile } from "../../../api/kinds/text.js";
 import { describeError, prefixError, UserError } from "../../../client/user-error.js";
 import { splitDocuments } from "../../copies/import-export/documents.js";
@@ -21,8 +21,33 @@ const MAX_PROBLEMS = 10;
 function findOffset(node: unknown, [step, ...rest]: ConfigPath): number | undefined {
   if (step === undefined) return undefined;
   const pair = isMap(node) ? node.items.find(({ key }) => String(key) === step) : undefined;
-  const start = isSeq(node) ? node.items[Number(step)] : pair?.key;
-  return isNode(start) ? (findOffset(pair?.value ?? start, rest) ?? start.range?.[0]) : undefined;
+  const keyOrItem = isSeq(node) ? node.items[Number(step)] : pair?.key;
+  if (!isNode(keyOrItem)) return undefined;
+  const deeperOffset = findOffset(pair?.value ?? keyOrItem, rest);
+  return deeperOffset ?? keyOrItem.range?.[0];
+}
+
+/**
+ * Throws unless the document is valid YAML with a map at the top. `locate` names the file and line of a text offset.
+ */
+function checkSyntax(document: Document, text: string, locate: (offset?: number) => string): void {
+  // Text copied from a web page can have a non-breaking space in the indentation, or after `-` or `key:`.
+  const noBreakSpace = text.search(/^ *(?:-|[\w./-]+:)?\u00a0/m);
+  if (noBreakSpace >= 0) throw new UserError(`${locate(noBreakSpace)}: replace the non-breaking space with a space`);
+  const [syntaxError] = [...document.errors, ...document.warnings];
+  if (syntaxError) throw new UserError(`${locate(syntaxError.pos[0])}: invalid YAML: ${syntaxError.message}`);
+  if (!isMap(document.contents)) throw new UserError(`${locate()}: expected keys and values, such as "nodes: 3"`);
+}
+
+function toPlainObject(document: Document, file: string): object {
+  // Keep the source text of an unquoted version. Parsed as a number, 1.40 would become 1.4.
+  const version = document.get("kubernetesVersion", true);
+  if (isScalar(version) && typeof version.value === "number") version.value = version.source;
+  try {
+    return document.toJS();
+  } catch (error) {
+    throw prefixError(`${file}: invalid YAML`, error as Error);
+  }
 }
 
 /** Returns the file's settings, with absolute paths. Throws a UserError with a line for each problem. */
@@ -35,27 +60,16 @@ export async function readConfigFile(name: string): Promise<FlagValues> {
   });
   const [source, second] = splitDocuments(text);
   if (!source) return {};
+
   const lineCounter = new LineCounter();
   const locate = (offset = 0): string => `${file}, line ${source.line + lineCounter.linePos(offset).line - 1}`;
   const document = parseDocument(source.text, { lineCounter, prettyErrors: false, merge: true, logLevel: "error" });
-  // Text copied from a web page can have a non-breaking space in the indentation, or after `-` or `key:`.
-  const noBreakSpace = source.text.search(/^ *(?:-|[\w./-]+:)?\u00a0/m);
-  if (noBreakSpace >= 0) throw new UserError(`${locate(noBreakSpace)}: replace the non-breaking space with a space`);
-  const [syntaxError] = [...document.errors, ...document.warnings];
-  if (syntaxError) throw new UserError(`${locate(syntaxError.pos[0])}: invalid YAML: ${syntaxError.message}`);
-  if (!isMap(document.contents)) throw new UserError(`${locate()}: expected keys and values, such as "nodes: 3"`);
-  // Keep the source text of an unquoted version. Parsed as a number, 1.40 would become 1.4.
-  const version = document.get("kubernetesVersion", true);
-  if (isScalar(version) && typeof version.value === "number") version.value = version.source;
-  let content: object;
-  try {
-    content = document.toJS();
-  } catch (error) {
-    throw prefixError(`${file}: invalid YAML`, error as Error);
-  }
+  checkSyntax(document, source.text, locate);
+  const content = toPlainObject(document, file);
+
   const problems: string[] = [];
-  const values = decodeConfig(content, path.dirname(path.resolve(file)), (path, message) => {
-    if (problems.length < MAX_PROBLEMS) problems.push(`${locate(findOffset(document.contents, path))}: ${message}`);
+  const values = decodeConfig(content, path.dirname(path.resolve(file)), (keyPath, message) => {
+    if (problems.length < MAX_PROBLEMS) problems.push(`${locate(findOffset(document.contents, keyPath))}: ${message}`);
   });
   if (second)
     problems.push(`${file}, line ${second.line}: a second document begins here, but this file may contain only one`);

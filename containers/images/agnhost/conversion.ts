@@ -32,6 +32,7 @@ function convertObject(object: CronTab, to: string): CronTab {
     throw new AgnhostConversionError(`conversion from a version to itself should not call the webhook: ${to}`);
   if (from !== V1 && from !== V2) throw new AgnhostConversionError(`unexpected conversion version ${quote(from)}`);
   if (to !== V1 && to !== V2) throw new AgnhostConversionError(`unexpected conversion version ${quote(to)}`);
+
   if (from === V1) {
     if (hostPort === undefined) return { ...object, apiVersion: to };
     const parts = hostPort.split(":");
@@ -68,15 +69,18 @@ function reviewResponse({ kind, apiVersion, request }: ConversionReview): WebRes
   );
 }
 
+async function rejectRequest(process: Process, message: string): Promise<WebResponse> {
+  await log(process, message, "E", "framework.go:139");
+  return httpError(message, 400);
+}
+
 async function convert(process: Process, contentType: string, body: string): Promise<WebResponse> {
+  if (contentType !== "application/json")
+    return rejectRequest(process, `invalid Content-Type header \`${contentType}\``);
+
   const formatDecodeError = (reason: string): string => `failed to deserialize body (${body}) with error ${reason}`;
-  const review =
-    contentType === "application/json"
-      ? readReview<ConversionReview>(body, "ConversionReview", REVIEW_VERSIONS, formatDecodeError)
-      : `invalid Content-Type header \`${contentType}\``;
-  if (typeof review !== "string") return reviewResponse(review);
-  await log(process, review, "E", "framework.go:139");
-  return httpError(review, 400);
+  const reviewOrError = readReview<ConversionReview>(body, "ConversionReview", REVIEW_VERSIONS, formatDecodeError);
+  return typeof reviewOrError === "string" ? rejectRequest(process, reviewOrError) : reviewResponse(reviewOrError);
 }
 
 const TOKEN_PATH = "/var/run/secrets/kubernetes.io/serviceaccount/token";
@@ -100,6 +104,7 @@ export const crdConversionWebhook: AgnhostCommand = async (process, args) => {
   }
   const identity = await loadTlsIdentity(process, flags, "config.go:43");
   if (!identity) return FATAL;
+
   const handleRequest: WebHandler = async ({ path, headers, body }, child) => {
     if (path === "/readyz") return createTextResponse("ok");
     if (path !== "/crdconvert") return notFound();

@@ -44,8 +44,8 @@ const readAuthorities = ({ files }: Process, path: string): Certificate[] =>
   parsePem(Buffer.from(files.read(path)).toString()).flatMap(({ bytes }) => tryParseCertificate(bytes) ?? []);
 
 /**
- * Verifies a peer's certificate chain as Go does, and returns an error message if it is invalid. Pod certificates have
- * empty subjects, and OpenSSL cannot build chains for those.
+ * Verifies a peer's certificate chain as Go does, and returns an error message if it is invalid. OpenSSL cannot do this,
+ * because it fails to build chains for pod certificates, which have empty subjects.
  */
 function findChainError(chain: readonly Buffer[], authorities: readonly Certificate[]): string | undefined {
   const certificates = chain.flatMap((der) => tryParseCertificate(der) ?? []);
@@ -58,9 +58,8 @@ function findChainError(chain: readonly Buffer[], authorities: readonly Certific
 
 function findHostError(leaf: Buffer, { hostname }: URL): string | undefined {
   const certificate = new X509Certificate(leaf);
-  const match = /^[\d.]+$/.test(hostname)
-    ? certificate.checkIP(hostname)
-    : certificate.checkHost(hostname, { subject: "never" });
+  const isIpAddress = /^[\d.]+$/.test(hostname);
+  const match = isIpAddress ? certificate.checkIP(hostname) : certificate.checkHost(hostname, { subject: "never" });
   return match ? undefined : `x509: certificate is not valid for ${hostname}`;
 }
 
@@ -75,6 +74,7 @@ const echoIdentity =
       await log(process, `Error while verifying SPIFFE client certificate: ${problem}`);
       return UNAUTHENTICATED;
     }
+
     const uri = tryParseCertificate(peerCertificates[0])?.names.uri ?? [];
     if (uri.length === 1) return textResponse(200, `Client Identity: ${uri[0]}`);
     await log(process, `SPIFFE client certificate did not have 1 URI SAN, count: ${uri.length}`);
@@ -90,36 +90,50 @@ export const mtlsServer: AgnhostCommand = async (process, args) => {
       readAuthorities(process, trustBundle),
     );
     if (authorities.length === 0) throw new Error("failed to append client certs from PEM");
+
     const identity = await wrapError("while loading server key pair", () => {
       const pem = process.files.read(credentials);
+      // Throws if the key pair is invalid.
       createTlsContext({ cert: pem, key: pem });
       return { cert: pem, key: pem, requestsClientCertificate: true };
     });
+
     const [, port] = /:(\d+)$/.exec(listen) ?? [];
     if (!port) throw new Error(`while listening: listen tcp: address ${listen}: missing port in address`);
     return serve(process, [[Number(port), echoIdentity(trustBundle), identity]]);
   });
 };
 
+/** Rereads the trust bundle and the client's credentials, and fetches the URL with them. Returns the response body. */
+async function fetchWithClientCertificate(
+  process: Process,
+  url: URL,
+  trustBundlePath: string,
+  credentialsPath: string,
+): Promise<string> {
+  const authorities = await wrapError("while reading service trust bundle", () =>
+    readAuthorities(process, trustBundlePath),
+  );
+  const verify = (chain: readonly Buffer[]) => findChainError(chain, authorities) ?? findHostError(chain[0], url);
+  const pem = await wrapError("while reading client credential bundle", () => process.files.read(credentialsPath));
+
+  const { status, text } = await wrapError("while getting URL", () =>
+    fetchPage(process, url, { trust: { verify, cert: pem, key: pem } }),
+  );
+  if (status >= 300) throw new Error(`non-2xx status ${status} "${status} ${STATUS_CODES[status]}"`);
+  return text;
+}
+
 export const mtlsClient: AgnhostCommand = async (process, args) => {
   const { flags } = readFlags(args, { "fetch-url": "", "server-trust-bundle": "", "client-cred-bundle": "" });
   if (Object.values(flags).includes("")) throw new FlagError("missing required flags");
   const url = await wrapError("invalid --fetch-url", () => new URL(flags["fetch-url"]));
-  const { files } = process;
+  const { "server-trust-bundle": trustBundlePath, "client-cred-bundle": credentialsPath } = flags;
+
   for (;;) {
     await process.sleep(POLL_INTERVAL_MS);
     try {
-      const authorities = await wrapError("while reading service trust bundle", () =>
-        readAuthorities(process, flags["server-trust-bundle"]),
-      );
-      const verify = (chain: readonly Buffer[]) => findChainError(chain, authorities) ?? findHostError(chain[0], url);
-      const pem = await wrapError("while reading client credential bundle", () =>
-        files.read(flags["client-cred-bundle"]),
-      );
-      const { status, text } = await wrapError("while getting URL", () =>
-        fetchPage(process, url, { trust: { verify, cert: pem, key: pem } }),
-      );
-      if (status >= 300) throw new Error(`non-2xx status ${status} "${status} ${STATUS_CODES[status]}"`);
+      const text = await fetchWithClientCertificate(process, url, trustBundlePath, credentialsPath);
       await log(process, `Got response body: ${text}`);
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;

@@ -19,25 +19,36 @@ const HEALTHY_MS = 10_000;
 
 export const liveness: AgnhostCommand = (process) => {
   const startedAt = process.now();
-  return serve(process, [
-    [
-      8080,
-      ({ path, query }) => {
-        const age = process.now() - startedAt;
-        if (path === "/started") return createTextResponse(formatDuration(age));
-        if (path === "/healthz")
-          return age > HEALTHY_MS ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
-        return path === "/redirect" ? httpRedirect(query.get("loc") ?? "", 302) : notFound();
-      },
-    ],
-  ]);
+  const handleRequest: WebHandler = ({ path, query }) => {
+    const age = process.now() - startedAt;
+    if (path === "/started") return createTextResponse(formatDuration(age));
+    if (path === "/healthz")
+      return age > HEALTHY_MS ? createTextResponse(`error: ${age / 1000}`, 500) : createTextResponse("ok");
+    return path === "/redirect" ? httpRedirect(query.get("loc") ?? "", 302) : notFound();
+  };
+  return serve(process, [[8080, handleRequest]]);
 };
 
 export const fakeGitServer: AgnhostCommand = (process) =>
   serve(process, [[8000, () => createTextResponse("I am a fake git server")]]);
 
+/** Serves the index.html of a directory, or else a listing. `path` must end in a slash. */
+function directoryReply({ files }: Process, path: string): WebResponse {
+  if (files.kind(`${path}index.html`) === "file")
+    return { headers: { "Content-Type": "text/html; charset=utf-8" }, body: files.read(`${path}index.html`) };
+
+  const names = files.names(path).map((name) => (files.lstat(path + name).kind === "directory" ? `${name}/` : name));
+  const links = names
+    .map((name) => `<a href="${encodeURI(name)}">${name.replace(/&/g, "&amp;").replace(/</g, "&lt;")}</a>\n`)
+    .join("");
+  return createTextResponse(
+    `<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${links}</pre>\n`,
+  );
+}
+
 /** Serves a file or directory listing like Go's http.FileServer. */
-function fileReply({ files }: Process, path: string): WebResponse {
+function fileReply(process: Process, path: string): WebResponse {
+  const { files } = process;
   const kind = files.kind(path);
   if (kind === undefined) return notFound();
   if (!files.may(path, "read")) return httpError("403 Forbidden", 403);
@@ -48,15 +59,7 @@ function fileReply({ files }: Process, path: string): WebResponse {
       body: files.read(path),
     };
   if (!path.endsWith("/")) return { status: 301, headers: { Location: `${path.slice(path.lastIndexOf("/") + 1)}/` } };
-  if (files.kind(`${path}index.html`) === "file")
-    return { headers: { "Content-Type": "text/html; charset=utf-8" }, body: files.read(`${path}index.html`) };
-  const names = files.names(path).map((name) => (files.lstat(path + name).kind === "directory" ? `${name}/` : name));
-  const links = names
-    .map((name) => `<a href="${encodeURI(name)}">${name.replace(/&/g, "&amp;").replace(/</g, "&lt;")}</a>\n`)
-    .join("");
-  return createTextResponse(
-    `<!doctype html>\n<meta name="viewport" content="width=device-width">\n<pre>\n${links}</pre>\n`,
-  );
+  return directoryReply(process, path);
 }
 
 const CORS_HEADERS = {
@@ -76,20 +79,26 @@ export const testWebserver: AgnhostCommand = (process, args) => {
   return serve(process, [[flags.port, handleRequest]]);
 };
 
+/**
+ * Waits for a stop signal and then for another minute, during which the server keeps running. Returns the exit code.
+ */
+async function waitForPodDeletion(process: Process): Promise<number> {
+  const nextStopSignal = trapStopSignals(process);
+  const signal = await nextStopSignal();
+  await log(process, `Shutting down after receiving signal: ${signal === "TERM" ? "terminated" : "interrupt"}.\n`);
+  await log(process, "Awaiting pod deletion.\n");
+  await process.sleep(60_000);
+  return 0;
+}
+
 export const serveHostname: AgnhostCommand = async (process, args) => {
   const { flags } = readFlags(args, { tcp: false, udp: false, http: true, close: false, port: 9376 });
   if (flags.http && (flags.tcp || flags.udp)) {
     await log(process, "Can't server TCP/UDP mode and HTTP mode at the same time", "F");
     return 1;
   }
+
   const { hostname, network } = process.machine;
-  const waitForExit = async (): Promise<number> => {
-    const signal = await trapStopSignals(process)();
-    await log(process, `Shutting down after receiving signal: ${signal === "TERM" ? "terminated" : "interrupt"}.\n`);
-    await log(process, "Awaiting pod deletion.\n");
-    await process.sleep(60_000);
-    return 0;
-  };
   const handleRequest: WebHandler = async ({ from }, child) => {
     await log(child, `HTTP request from ${from}`);
     return createTextResponse(hostname, 200, flags.close ? { Connection: "close" } : {});
@@ -101,9 +110,10 @@ export const serveHostname: AgnhostCommand = async (process, args) => {
         void udp?.send(Buffer.from(hostname), address, port);
       })
     : undefined;
+
   try {
     await log(process, `Serving on port ${flags.port}.\n`);
-    return await serve(process, flags.http ? [[flags.port, handleRequest]] : [], waitForExit);
+    return await serve(process, flags.http ? [[flags.port, handleRequest]] : [], () => waitForPodDeletion(process));
   } finally {
     close?.();
     udp?.close();
@@ -124,14 +134,18 @@ export const porter: AgnhostCommand = async (process, args) => {
   let identity: TlsIdentity | undefined;
   const getIdentity = (): TlsIdentity =>
     (identity ??= cert && key ? { cert: files.read(cert), key: files.read(key) } : selfSigned());
-  const sites = [...env].flatMap(([name, value]): (readonly [number, WebHandler, TlsIdentity?])[] => {
-    const [, isSecure, port] = TCP_PORT_VARIABLE.exec(name) ?? [];
+
+  const sites: [port: number, handler: WebHandler, identity: TlsIdentity | undefined][] = [];
+  for (const [name, value] of env) {
+    const [, tlsMarker, port] = TCP_PORT_VARIABLE.exec(name) ?? [];
+    if (port === undefined) continue;
     const handleRequest: WebHandler = ({ method }) =>
       flags["json-response"]
         ? createTextResponse(marshalJson({ Method: method, Body: value }), 200, { "Content-Type": "application/json" })
         : createTextResponse(value);
-    return port === undefined ? [] : [[Number(port), handleRequest, isSecure ? getIdentity() : undefined]];
-  });
+    sites.push([Number(port), handleRequest, tlsMarker ? getIdentity() : undefined]);
+  }
+
   for (const [name, value] of env) {
     const [, port] = UDP_PORT_VARIABLE.exec(name) ?? [];
     if (port === undefined) continue;

@@ -57,21 +57,30 @@ interface AccountClaims {
 
 const decodeJwtPart = <T>(part = ""): T => JSON.parse(Buffer.from(part, "base64url").toString()) as T;
 
-/** Verifies a token against its issuer's discovery documents, as go-oidc does. Throws an error with the reason. */
-async function validate(process: Process, token: string, audience: string): Promise<void> {
-  const [head, body, signature] = token.split(".");
-  const { iss, aud, exp } = decodeJwtPart<AccountClaims>(body);
-  const { alg, kid } = decodeJwtPart<{ alg: string; kid: string }>(head);
-  await log(process, `OK: got issuer ${iss}`);
+type IssuerSigningKey = JsonWebKey & { readonly kid: string };
+
+/** Fetches the issuer's discovery document, and then the key set that the document points to. */
+async function fetchSigningKeys(process: Process, iss: string): Promise<IssuerSigningKey[]> {
   const { status, text } = await fetchWithToken(process, `${iss}/.well-known/openid-configuration`);
   if (status !== 200) throw new Error(`${status}: ${text}`);
   const { issuer, jwks_uri: jwksUrl } = JSON.parse(text) as { issuer: string; jwks_uri: string };
   if (issuer !== iss)
     throw new Error(`oidc: issuer did not match the issuer returned by provider, expected "${iss}" got "${issuer}"`);
   await log(process, `OK: Constructed OIDC provider for issuer ${iss}`);
-  const { keys } = JSON.parse((await fetchWithToken(process, jwksUrl)).text) as {
-    keys: (JsonWebKey & { kid: string })[];
-  };
+
+  const keySetPage = await fetchWithToken(process, jwksUrl);
+  const { keys } = JSON.parse(keySetPage.text) as { keys: IssuerSigningKey[] };
+  return keys;
+}
+
+/** Verifies a token against its issuer's discovery documents, as go-oidc does. Throws an error with the reason. */
+async function validate(process: Process, token: string, audience: string): Promise<void> {
+  const [head, body, signature] = token.split(".");
+  const { iss, aud, exp } = decodeJwtPart<AccountClaims>(body);
+  const { alg, kid } = decodeJwtPart<{ alg: string; kid: string }>(head);
+  await log(process, `OK: got issuer ${iss}`);
+
+  const keys = await fetchSigningKeys(process, iss);
   const jwk = keys.find((key) => key.kid === kid);
   const key = jwk && { key: createPublicKey({ key: jwk, format: "jwk" }), dsaEncoding: "ieee-p1363" as const };
   const isSigned =
@@ -79,8 +88,10 @@ async function validate(process: Process, token: string, audience: string): Prom
     ["RS256", "ES256"].includes(alg) &&
     verify("sha256", Buffer.from(`${head}.${body}`), key, Buffer.from(signature ?? "", "base64url"));
   if (!isSigned) throw new Error("failed to verify signature: failed to verify id token signature");
-  if (![aud].flat().includes(audience))
-    throw new Error(`oidc: expected audience "${audience}" got ${JSON.stringify([aud].flat())}`);
+
+  const audiences = [aud].flat();
+  if (!audiences.includes(audience))
+    throw new Error(`oidc: expected audience "${audience}" got ${JSON.stringify(audiences)}`);
   if (exp * 1000 < process.now()) throw new Error("oidc: token is expired");
   await log(process, "OK: Validated signature on JWT");
   await log(process, "OK: Got valid claims from token!");

@@ -4,8 +4,14 @@
  */
 
 /**
- * The outer key lists the contexts (`if-in-location` is an `if` inside a location). The inner key is the argument
- * syntax: `12` is one or two arguments, `1+` at least one, `flag` is `on` or `off`, and `{` a block.
+ * Lists of directive names, separated by spaces.
+ *
+ * The outer key lists the contexts in which the directives are allowed (`if-in-location` is an `if` inside a location).
+ * The inner key is their argument syntax:
+ * - Each digit is an allowed number of arguments, so `12` means one or two.
+ * - `+` also allows more arguments, so `1+` means at least one.
+ * - `{` means that a block follows the arguments.
+ * - `flag` means one argument, `on` or `off`.
  */
 export const DIRECTIVES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   main: {

@@ -97,6 +97,7 @@ the error log for details.</p>
 <p><em>Faithfully yours, nginx.</em></p>`,
 );
 
+/** The image's /etc/nginx/nginx.conf. */
 export const CONFIG = `
 user  nginx;
 worker_processes  auto;
@@ -131,6 +132,7 @@ http {
 }
 `;
 
+/** The image's /etc/nginx/conf.d/default.conf. */
 export const SITE = `server {
     listen       80;
     listen  [::]:80;

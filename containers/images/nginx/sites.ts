@@ -18,8 +18,11 @@ export interface NginxSite {
   /** The block's file and line, such as `/etc/nginx/conf.d/default.conf:1`. */
   readonly at: string;
   readonly ports: readonly number[];
+  /** The ports whose `listen` directive has the `ssl` parameter. */
   readonly securePorts: readonly number[];
+  /** Whether a `listen` directive has the `default_server` parameter. */
   readonly isDefault: boolean;
+  /** The arguments of `server_name`. */
   readonly names: readonly string[];
   /** The directives of the main, `http` and `server` blocks, in that order. */
   readonly outerDirectives: readonly (readonly NginxDirective[])[];
@@ -28,6 +31,7 @@ export interface NginxSite {
 
 const DEFAULT_PORT = 80;
 
+/** Returns the port of an address such as `8080`, `[::]:8080` or `localhost`, or undefined for a Unix socket. */
 function parseListenPort(address: string): number | undefined {
   if (address.startsWith("unix:")) return undefined;
   const [, port] = /(?:^|:)(\d+)$/.exec(address) ?? [];
@@ -79,17 +83,24 @@ export function parseSites(config: readonly NginxDirective[]): readonly NginxSit
     );
 }
 
+/** Returns the host of an address. A bare port and `*` both mean `0.0.0.0`. */
+function parseListenHost(address: string): string {
+  const isBarePort = /^\d+$/.test(address);
+  return isBarePort ? "0.0.0.0" : address.replace(/:\d+$/, "").replace("*", "0.0.0.0");
+}
+
 /** The addresses of a port as nginx prints them: `0.0.0.0:80`, `[::]:80`. */
 export function listenAddresses(sites: readonly NginxSite[], port: number): readonly string[] {
-  const listens = sites
-    .flatMap(({ outerDirectives }) => outerDirectives.at(-1) ?? [])
-    .filter(({ name, args }) => name === "listen" && parseListenPort(args[0] ?? "") === port);
-  const hosts = listens.map(({ args: [address = ""] }) =>
-    (/^\d+$/.test(address) ? "*" : address.replace(/:\d+$/, "")).replace("*", "0.0.0.0"),
-  );
+  const serverDirectives = sites.flatMap(({ outerDirectives }) => outerDirectives.at(-1) ?? []);
+  const hosts = serverDirectives
+    .filter(({ name }) => name === "listen")
+    .map(({ args }) => args[0] ?? "")
+    .filter((address) => parseListenPort(address) === port)
+    .map(parseListenHost);
   return [...new Set(hosts.length > 0 ? hosts : ["0.0.0.0"])].map((host) => `${host}:${port}`);
 }
 
+/** The name `*.example.com` matches any subdomain. `.example.com` also matches example.com itself. */
 const matchesServerName = (site: NginxSite, host: string): boolean =>
   site.names.some(
     (name) =>
@@ -132,11 +143,12 @@ export function effectiveDirectives(
 export function selectLocation({ locations }: NginxSite, path: string): NginxLocation | undefined {
   const exact = locations.find((location) => location.kind === "exact" && location.path === path);
   if (exact) return exact;
-  const prefixes = locations.filter((location) => location.kind === "prefix" && path.startsWith(location.path));
-  const longest = prefixes.reduce<NginxLocation | undefined>(
-    (best, location) => (best && best.path.length >= location.path.length ? best : location),
-    undefined,
-  );
+
+  let longest: NginxLocation | undefined;
+  for (const location of locations) {
+    if (location.kind !== "prefix" || !path.startsWith(location.path)) continue;
+    if (!longest || location.path.length > longest.path.length) longest = location;
+  }
   if (longest?.isFinal) return longest;
   return locations.find((location) => location.regex?.test(path)) ?? longest;
 }

@@ -9,9 +9,9 @@ import { NginxConfigError } from "./config.js";
 import { defaultSite, effectiveDirectives, type NginxSite, namedSite } from "./sites.js";
 
 /** OpenSSL 3's error for a file that cannot be opened, by errno. */
-const OPEN_ERRORS: Readonly<Record<string, readonly [number: string, fault: string]>> = {
-  ENOENT: ["80000002", "error:10000080:BIO routines::no such file"],
-  EACCES: ["8000000D", "error:10080002:BIO routines::system lib"],
+const OPEN_ERRORS: Readonly<Record<string, { readonly systemCode: string; readonly bioError: string }>> = {
+  ENOENT: { systemCode: "80000002", bioError: "error:10000080:BIO routines::no such file" },
+  EACCES: { systemCode: "8000000D", bioError: "error:10080002:BIO routines::system lib" },
 };
 
 /**
@@ -32,9 +32,8 @@ function assertAcceptedByOpenSsl(identity: Partial<TlsIdentity>, operation: stri
   } catch (error) {
     if (!(error instanceof TlsError)) throw error;
     const { message } = error;
-    throw new NginxConfigError(
-      `${operation} failed (SSL: ${message}${MESSAGE_SUFFIXES[message.replace(/^.*::/, "")] ?? ""})`,
-    );
+    const reason = message.replace(/^.*::/, "");
+    throw new NginxConfigError(`${operation} failed (SSL: ${message}${MESSAGE_SUFFIXES[reason] ?? ""})`);
   }
 }
 
@@ -46,9 +45,9 @@ function loadPemFile(files: ProcessFiles, part: "cert" | "key", path: string): U
     text = files.kind(path) === "directory" ? new Uint8Array() : files.read(path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    const [number, fault] = OPEN_ERRORS[error.code] ?? (OPEN_ERRORS.EACCES as readonly [string, string]);
+    const { systemCode, bioError } = OPEN_ERRORS[error.code] ?? OPEN_ERRORS.EACCES;
     throw new NginxConfigError(
-      `${operation}BIO_new_file() failed (SSL: error:${number}:system library::${error.message}:calling fopen(${path}, r) ${fault})`,
+      `${operation}BIO_new_file() failed (SSL: error:${systemCode}:system library::${error.message}:calling fopen(${path}, r) ${bioError})`,
     );
   }
   assertAcceptedByOpenSsl({ [part]: text }, `${operation}${PEM_READ_FUNCTIONS[part]}()`);
@@ -60,9 +59,10 @@ const resolvePath = (path: string): string => (path.startsWith("/") ? path : `/e
 
 /** Loads all certificates of a server to validate them, and returns the first. */
 function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
-  const [certs, keys] = ["ssl_certificate", "ssl_certificate_key"].map((name) =>
-    effectiveDirectives(site, undefined, name).map(({ args }) => resolvePath(args[0] ?? "")),
-  );
+  const configuredPaths = (directive: string): string[] =>
+    effectiveDirectives(site, undefined, directive).map(({ args }) => resolvePath(args[0] ?? ""));
+  const certs = configuredPaths("ssl_certificate");
+  const keys = configuredPaths("ssl_certificate_key");
   if (keys.length < certs.length)
     throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certs.at(-1)}"`);
   const identities = certs.map((path, i): TlsIdentity => {
@@ -77,15 +77,16 @@ function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | u
 export function loadPortIdentities(files: ProcessFiles, sites: readonly NginxSite[]): ReadonlyMap<number, TlsIdentity> {
   const identityBySite = new Map(sites.map((site) => [site, loadSiteIdentity(files, site)] as const));
   const ports = new Set(sites.flatMap((site) => site.securePorts));
-  return new Map(
-    [...ports].map((port) => {
-      const site = defaultSite(sites, port) as NginxSite;
-      const defaultIdentity = identityBySite.get(site);
-      if (!defaultIdentity)
-        throw new NginxConfigError(`no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.at}`);
-      const identityForName = (name: string): TlsIdentity | undefined =>
-        identityBySite.get(namedSite(sites, port, name) ?? site);
-      return [port, { ...defaultIdentity, named: identityForName }];
-    }),
-  );
+
+  const identityByPort = new Map<number, TlsIdentity>();
+  for (const port of ports) {
+    const site = defaultSite(sites, port) as NginxSite;
+    const defaultIdentity = identityBySite.get(site);
+    if (!defaultIdentity)
+      throw new NginxConfigError(`no "ssl_certificate" is defined for the "listen ... ssl" directive in ${site.at}`);
+    const identityForName = (name: string): TlsIdentity | undefined =>
+      identityBySite.get(namedSite(sites, port, name) ?? site);
+    identityByPort.set(port, { ...defaultIdentity, named: identityForName });
+  }
+  return identityByPort;
 }

@@ -21,6 +21,9 @@ export interface PostgresTarget {
   readonly timeout: number | undefined;
 }
 
+/** Matches `key=value` or `key='a value'` in a connection string. */
+const CONNECTION_PARAMETER = /(\w+)\s*=\s*(?:'([^']*)'|(\S*))/g;
+
 /** Parses a database name, which can also be a URL or a connection string such as `host=db user=app`. */
 function parseConnection(name: string): Record<string, string | undefined> {
   if (/^postgres(?:ql)?:\/\//.test(name)) {
@@ -28,10 +31,7 @@ function parseConnection(name: string): Record<string, string | undefined> {
     const parts = { host: hostname, port, user: username, password, dbname: pathname.slice(1) };
     return Object.fromEntries(Object.entries(parts).map(([key, value]) => [key, decodeURIComponent(value)]));
   }
-  const pairs = [...name.matchAll(/(\w+)\s*=\s*(?:'([^']*)'|(\S*))/g)].map(([, key, quoted, plain]) => [
-    key,
-    quoted ?? plain,
-  ]);
+  const pairs = [...name.matchAll(CONNECTION_PARAMETER)].map(([, key, quoted, plain]) => [key, quoted ?? plain]);
   return pairs.length > 0 ? Object.fromEntries(pairs) : { dbname: name };
 }
 
@@ -40,6 +40,7 @@ function parseConnection(name: string): Record<string, string | undefined> {
  * environment variables.
  */
 export function resolveTarget({ env, files }: Process, options: CommandOptions): PostgresTarget {
+  // The operands are the database and then the user. With `-d`, the first operand is the user.
   const operands = [...options.rest];
   const parameters = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");
   const account = readUsers(files).find(({ id }) => id === files.user.uid)?.name;
@@ -48,6 +49,7 @@ export function resolveTarget({ env, files }: Process, options: CommandOptions):
     host: parameters.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKETS,
     port: Number(parameters.port || options.value("p") || env.get("PGPORT") || POSTGRES_PORT),
     user,
+    // `-l` lists the databases, and connects to `postgres` by default.
     database: parameters.dbname || (options.has("l") ? "postgres" : user),
     password: parameters.password || env.get("PGPASSWORD"),
     timeout: Number(parameters.connect_timeout ?? env.get("PGCONNECT_TIMEOUT")) || undefined,
@@ -87,8 +89,10 @@ export async function connect(process: Process, target: PostgresTarget): Promise
   const { host, user, password, database } = target;
   const channel = await dial(process, target);
   if (!(channel instanceof SqlChannel)) return formatDialFailure(target, channel);
+
   const { error, server } = await channel.login({ user, password, database, isSocket: isSocketDirectory(host) });
   if (!error) return { channel, isSuperuser: server?.isSuperuser === true };
+
   channel.close();
   const passwordFile = process.env.get("PGPASSFILE") ?? `${process.env.get("HOME")}/.pgpass`;
   if (!password && process.files.kind(passwordFile))

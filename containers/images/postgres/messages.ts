@@ -99,7 +99,9 @@ export const fatal = (ms: number, pid: number, text: string, level: string, foll
 
 const formatTimestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
-/** The startup log, up to accepting connections. Helper processes get consecutive PIDs. */
+/**
+ * The startup log, up to accepting connections. `pid` is the server's. The PIDs of its helper processes are made up.
+ */
 export function startupLog(ms: number, pid: number, build: PostgresBuild, listenAddresses: readonly string[]): string {
   const openingLines = [
     `starting ${fullVersion(build)}`,
@@ -115,10 +117,11 @@ export function startupLog(ms: number, pid: number, build: PostgresBuild, listen
 
 export function shutdownLog(ms: number, pid: number, isFast: boolean): string {
   const helperPid = pid === 1 ? 60 : pid + 1;
+  const launcherPid = helperPid + 5;
   return [
     logLine(ms, pid, `received ${isFast ? "fast" : "smart"} shutdown request`),
     ...(isFast ? [logLine(ms, pid, "aborting any active transactions")] : []),
-    logLine(ms, pid, `background worker "logical replication launcher" (PID ${helperPid + 5}) exited with exit code 1`),
+    logLine(ms, pid, `background worker "logical replication launcher" (PID ${launcherPid}) exited with exit code 1`),
     logLine(ms, helperPid, "shutting down"),
     logLine(ms, pid, "database system is shut down"),
   ].join("");

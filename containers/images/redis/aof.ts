@@ -35,6 +35,7 @@ export class AppendOnlyFile {
     return folder ? `${folder}/${name}${suffix}` : name;
   }
 
+  /** Before Redis 7, both paths name the same file. */
   private dataPaths(sequence = this.sequence): [base: string, incremental: string] {
     return [this.pathWithSuffix(`.${sequence}.base.rdb`), this.pathWithSuffix(`.${sequence}.incr.aof`)];
   }
@@ -87,11 +88,13 @@ export class AppendOnlyFile {
       this.open();
       return [location.name];
     }
+
     files.write(incrementalPath, "");
     const baseName = posix.basename(basePath);
     const incrementalName = posix.basename(incrementalPath);
     const manifest = `file ${baseName} seq ${sequence} type b\nfile ${incrementalName} seq ${sequence} type i\n`;
     replaceFile(process, this.pathWithSuffix(".manifest"), manifest);
+
     const oldPaths = this.dataPaths();
     this.sequence = sequence;
     this.open();

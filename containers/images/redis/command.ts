@@ -48,23 +48,30 @@ export interface RedisCommand {
 
 const KEY_PARAMETER = /^(?:key|source|destination)$/;
 
+function commandFromUsage(usage: string, kind: keyof CommandGroup, run: RedisHandler): RedisCommand {
+  const [name, ...words] = usage.split(" ");
+  const isVariadic = words.at(-1) === "...";
+  const min = isVariadic ? words.length - 1 : words.length;
+  return {
+    name,
+    min,
+    max: isVariadic ? Number.POSITIVE_INFINITY : min,
+    kind,
+    hasKey: KEY_PARAMETER.test(words[0] ?? ""),
+    run,
+  };
+}
+
 export function buildCommandTable(groups: readonly CommandGroup[]): ReadonlyMap<string, RedisCommand> {
   const commands = new Map<string, RedisCommand>();
-  for (const group of groups)
-    for (const kind of ["reads", "writes", "open"] as const)
+  for (const group of groups) {
+    for (const kind of ["reads", "writes", "open"] as const) {
       for (const [usage, run] of Object.entries(group[kind] ?? {})) {
-        const [name, ...words] = usage.split(" ");
-        const isVariadic = words.at(-1) === "...";
-        const min = words.length - Number(isVariadic);
-        commands.set(name, {
-          name,
-          min,
-          max: isVariadic ? Number.POSITIVE_INFINITY : min,
-          kind,
-          hasKey: KEY_PARAMETER.test(words[0] ?? ""),
-          run,
-        });
+        const command = commandFromUsage(usage, kind, run);
+        commands.set(command.name, command);
       }
+    }
+  }
   return commands;
 }
 
@@ -77,10 +84,10 @@ export function parseInteger(text: string, errorMessage = "ERR value is not an i
 }
 
 export function parseDouble(text: string, errorMessage = "ERR value is not a valid float"): number {
-  let number: number;
-  if (/^[+-]?inf(?:inity)?$/i.test(text))
-    number = text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
-  else number = Number(text);
+  const isInfinite = /^[+-]?inf(?:inity)?$/i.test(text);
+  if (isInfinite) return text.startsWith("-") ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+
+  const number = Number(text);
   if (text.trim() !== "" && !Number.isNaN(number)) return number;
   throw new RedisError(errorMessage);
 }
@@ -110,9 +117,10 @@ export function parseCommandOptions(
   const found = new Map<string, readonly string[]>();
   for (let i = 0; i < words.length; i++) {
     const name = words[i].toUpperCase();
-    if (!Object.hasOwn(arities, name) && isRealOption(name)) throw unsimulatedError(`the option ${name}`);
-    // Infinity makes an unknown option fail the next check.
-    const valueCount = Object.hasOwn(arities, name) ? arities[name] : Number.POSITIVE_INFINITY;
+    if (!Object.hasOwn(arities, name))
+      throw isRealOption(name) ? unsimulatedError(`the option ${name}`) : syntaxError();
+
+    const valueCount = arities[name];
     if (i + valueCount >= words.length) throw syntaxError();
     found.set(name, words.slice(i + 1, i + 1 + valueCount));
     i += valueCount;

@@ -69,13 +69,17 @@ const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
 const SIZE_SETTINGS = new Set(["maxmemory", "repl-backlog-size"]);
 /** Settings that accumulate when repeated. */
 const CUMULATIVE_SETTINGS = new Set(["save"]);
+const MAX_INCLUDE_DEPTH = 16;
+/** Matches each quoted or unquoted word in a line of a config file. */
+const CONFIG_WORD = /"[^"]*"|'[^']*'|\S+/g;
 
 /** Normalizes a setting's name, including the older "slave" for "replica". */
 const normalizeName = (word: string): string => word.toLowerCase().replace("slave", "replica");
 
 /** Normalizes a value: a size such as `2mb` becomes bytes. */
 function normalizeValue(name: string, text: string): string {
-  const [, number, unit = ""] = SIZE_SETTINGS.has(name) ? (/^(\d+)([a-z]*)$/i.exec(text) ?? []) : [];
+  if (!SIZE_SETTINGS.has(name)) return text;
+  const [, number, unit = ""] = /^(\d+)([a-z]*)$/i.exec(text) ?? [];
   return number === undefined ? text : String(Number(number) * (BYTES_PER_UNIT[unit.toLowerCase()] ?? 1));
 }
 
@@ -83,6 +87,7 @@ const unquote = (word: string): string => word.replace(/^(["'])(.*)\1$/s, "$2");
 
 export class RedisConfig {
   private readonly values = new Map(Object.entries(DEFAULTS));
+  /** The names of the settings that a config file or the command line has set. */
   private readonly explicitNames = new Set<string>();
 
   get(name: string): string {
@@ -121,18 +126,18 @@ export class RedisConfig {
   private applySetting(word: string, words: readonly string[]): void {
     const name = normalizeName(word);
     const text = words.map(unquote).join(" ");
-    const earlierValues =
-      CUMULATIVE_SETTINGS.has(name) && this.explicitNames.has(name) && text !== "" ? `${this.get(name)} ` : "";
+    const addsToEarlierValue = CUMULATIVE_SETTINGS.has(name) && this.explicitNames.has(name) && text !== "";
     this.explicitNames.add(name);
-    this.set(name, earlierValues + text);
+    this.set(name, addsToEarlierValue ? `${this.get(name)} ${text}` : text);
   }
 
   /** Applies a configuration file and its includes. Throws SystemError if a file cannot be read. */
   readFile(files: ProcessFiles, path: string, depth = 0): void {
     for (const line of Buffer.from(files.read(path)).toString().split("\n")) {
-      const [name = "", ...words] = line.trim().match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
+      const [name = "", ...words] = line.trim().match(CONFIG_WORD) ?? [];
       if (name === "" || name.startsWith("#")) continue;
-      if (name.toLowerCase() === "include" && depth < 16) this.readFile(files, unquote(words[0] ?? ""), depth + 1);
+      if (name.toLowerCase() === "include" && depth < MAX_INCLUDE_DEPTH)
+        this.readFile(files, unquote(words[0] ?? ""), depth + 1);
       else this.applySetting(name, words);
     }
   }
@@ -155,8 +160,8 @@ export class RedisConfig {
  */
 export function readConfig(files: ProcessFiles, args: readonly string[]): RedisConfig {
   const config = new RedisConfig();
-  const [first = "--"] = args;
-  if (!first.startsWith("--")) config.readFile(files, first);
-  config.readOptions(files, first.startsWith("--") ? args : args.slice(1));
+  const hasConfigFile = args.length > 0 && !args[0].startsWith("--");
+  if (hasConfigFile) config.readFile(files, args[0]);
+  config.readOptions(files, hasConfigFile ? args.slice(1) : args);
   return config;
 }

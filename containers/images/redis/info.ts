@@ -8,8 +8,10 @@ const seconds = (ms: number): number => Math.floor(ms / 1000);
 
 /** Formats a size, such as `1.05M`. */
 function formatBytes(bytes: number): string {
-  const powerOf1024 = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
-  return powerOf1024 === 0 ? `${bytes}B` : `${(bytes / 1024 ** powerOf1024).toFixed(2)}${" KMG"[powerOf1024]}`;
+  if (bytes < 1024) return `${bytes}B`;
+  if (bytes < 1024 ** 2) return `${(bytes / 1024).toFixed(2)}K`;
+  if (bytes < 1024 ** 3) return `${(bytes / 1024 ** 2).toFixed(2)}M`;
+  return `${(bytes / 1024 ** 3).toFixed(2)}G`;
 }
 
 /**
@@ -18,10 +20,13 @@ function formatBytes(bytes: number): string {
  */
 const PING_SECONDS = 10;
 
-function replication({ link, stream, replicas, process, config }: RedisServer): InfoSection {
+/** Describes a replica's link to its master. Returns undefined if the server is a master. */
+function masterLinkFields({ link, stream, process, config }: RedisServer): InfoSection | undefined {
+  if (!link.master) return undefined;
   const now = process.now();
   const isUp = link.state === "connected";
-  const replicaFields = link.master && {
+  const downSeconds = link.downSince === undefined ? -1 : seconds(now - link.downSince);
+  return {
     master_host: link.master.host,
     master_port: link.master.port,
     master_link_status: isUp ? "up" : "down",
@@ -29,13 +34,16 @@ function replication({ link, stream, replicas, process, config }: RedisServer): 
     master_sync_in_progress: link.state === "sync" ? 1 : 0,
     slave_read_repl_offset: stream.offset,
     slave_repl_offset: stream.offset,
-    ...(isUp
-      ? {}
-      : { master_link_down_since_seconds: link.downSince === undefined ? -1 : seconds(now - link.downSince) }),
+    ...(isUp ? {} : { master_link_down_since_seconds: downSeconds }),
     slave_priority: config.get("replica-priority"),
     slave_read_only: config.get("replica-read-only") === "no" ? 0 : 1,
     replica_announced: 1,
   };
+}
+
+function replication(server: RedisServer): InfoSection {
+  const { stream, replicas } = server;
+  const replicaFields = masterLinkFields(server);
   const replicaEntries = replicas
     .list()
     .map(({ session, port, acknowledged }, i) => [
@@ -111,10 +119,12 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
   Errorstats: () => ({}),
   Cluster: ({ cluster }) => ({ cluster_enabled: Number(cluster !== undefined) }),
   Keyspace: ({ databases }) => {
-    const used = databases.map(
-      (db, i) => [`db${i}`, db.entries().size, `keys=${db.entries().size},expires=${db.withExpiry},avg_ttl=0`] as const,
-    );
-    return Object.fromEntries(used.flatMap(([name, size, text]) => (size > 0 ? [[name, text]] : [])));
+    const fields: Record<string, string> = {};
+    for (const [i, db] of databases.entries()) {
+      const keyCount = db.entries().size;
+      if (keyCount > 0) fields[`db${i}`] = `keys=${keyCount},expires=${db.withExpiry},avg_ttl=0`;
+    }
+    return fields;
   },
 };
 

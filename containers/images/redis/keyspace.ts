@@ -2,6 +2,7 @@
 import { RedisError } from "./protocol.js";
 
 export class Hash extends Map<string, string> {}
+/** A sorted set, which maps each member to its score. */
 export class Scores extends Map<string, number> {}
 export type RedisData = string | string[] | Set<string> | Hash | Scores;
 
@@ -49,6 +50,7 @@ export class RedisKeyspace {
 
   constructor(readonly now: () => number) {}
 
+  /** Returns a key's entry. An expired entry is removed instead. */
   find(key: string): RedisEntry | undefined {
     const item = this.items.get(key);
     if (item?.until === undefined || item.until > this.now()) return item;
@@ -56,15 +58,21 @@ export class RedisKeyspace {
     return undefined;
   }
 
+  private removeExpired(): void {
+    if (this.expiringKeyCount === 0) return;
+    // The lookup removes the key if it has expired.
+    for (const key of this.items.keys()) this.find(key);
+  }
+
   /** Removes the expired entries, and returns the rest. */
   entries(): Map<string, RedisEntry> {
-    if (this.expiringKeyCount > 0) for (const key of this.items.keys()) this.find(key);
+    this.removeExpired();
     return this.items;
   }
 
   /** The number of keys with an expiry. */
   get withExpiry(): number {
-    this.entries();
+    this.removeExpired();
     return this.expiringKeyCount;
   }
 
@@ -108,16 +116,18 @@ export class RedisKeyspace {
     if (item && isEmpty(item.data)) this.removeEntry(key, item);
   }
 
-  /** Sets a key's expiry time, or clears it if `until` is undefined. */
+  /** Sets a key's expiry time, or clears it if `until` is undefined. Returns whether the key exists. */
   expire(key: string, until: number | undefined): boolean {
     const item = this.find(key);
     if (!item) return false;
-    this.expiringKeyCount += Number(until !== undefined) - Number(item.until !== undefined);
+    if (item.until !== undefined) this.expiringKeyCount--;
+    if (until !== undefined) this.expiringKeyCount++;
     item.until = until;
     this.changes++;
     return true;
   }
 
+  /** Removes a key, and returns whether it existed. */
   drop(key: string): boolean {
     const item = this.find(key);
     if (!item) return false;

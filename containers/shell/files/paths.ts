@@ -8,20 +8,23 @@ import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
 import { baseName, join, lstatIfExists, parentOf } from "./copying.js";
 
+/** Removes a suffix, unless it is the whole name. */
+function stripSuffix(name: string, suffix: string | undefined): string {
+  if (!suffix || name === suffix || !name.endsWith(suffix)) return name;
+  return name.slice(0, -suffix.length);
+}
+
 export const basename = printingProgram((process) => {
   const options = readOptions(process.args, "+ a,multiple s,suffix: z");
-  const hasMultiple = options.has("a") || options.has("s");
   const [first, suffix, extra] = options.rest;
-  if (first === undefined || (!hasMultiple && extra !== undefined))
-    throw new UsageError(first === undefined ? "missing operand" : `extra operand '${extra}'`);
-  const suffixToStrip = options.value("s") ?? (hasMultiple ? "" : (suffix ?? ""));
-  const stripDirectoryAndSuffix = (path: string): string => {
-    const name = baseName(path);
-    return suffixToStrip !== "" && name !== suffixToStrip && name.endsWith(suffixToStrip)
-      ? name.slice(0, -suffixToStrip.length)
-      : name;
-  };
-  return (hasMultiple ? options.rest : [first]).map((path) => `${stripDirectoryAndSuffix(path)}\n`).join("");
+  if (first === undefined) throw new UsageError("missing operand");
+
+  const areAllOperandsPaths = options.has("a") || options.has("s");
+  if (areAllOperandsPaths)
+    return options.rest.map((path) => `${stripSuffix(baseName(path), options.value("s"))}\n`).join("");
+
+  if (extra !== undefined) throw new UsageError(`extra operand '${extra}'`);
+  return `${stripSuffix(baseName(first), suffix)}\n`;
 });
 
 export const dirname = printingProgram((process) => {
@@ -35,13 +38,13 @@ type MissingNames = "none" | "last" | "any";
 /** Resolves the symlinks in a path. `missing` says which components need not exist. Throws SystemError. */
 export function realPath(files: ProcessFiles, path: string, missing: MissingNames = "last"): string {
   if (files.kind(path) || missing === "none") return files.real(path);
-  const stat = lstatIfExists(files, path);
-  if (stat?.kind === "link")
-    return realPath(
-      files,
-      files.readLink(path).startsWith("/") ? files.readLink(path) : join(parentOf(path), files.readLink(path)),
-      missing,
-    );
+
+  const isDanglingLink = lstatIfExists(files, path)?.kind === "link";
+  if (isDanglingLink) {
+    const target = files.readLink(path);
+    return realPath(files, target.startsWith("/") ? target : join(parentOf(path), target), missing);
+  }
+
   // Busybox fails for a missing file if its path has no directory part.
   if (missing === "last" && !path.includes("/") && !isGnu(files)) throw new SystemError("ENOENT");
   const name = baseName(path);
@@ -70,13 +73,13 @@ export const realpath: Program = async (process) => {
     "e,canonicalize-existing m,canonicalize-missing q,quiet z,zero --relative-to: s",
   );
   const { files } = process;
-  const from = options.value("relative-to");
+  const relativeTo = options.value("relative-to");
+  const terminator = options.has("z") ? "\0" : "\n";
   if (options.rest.length === 0) throw new UsageError("missing operand");
   return forEachOperand(process, options.rest, async (path) => {
-    const found = realPath(files, path, allowedMissingNames(options));
-    await process.stdout.write(
-      (from === undefined ? found : relativePath(realPath(files, from), found)) + (options.has("z") ? "\0" : "\n"),
-    );
+    const absolutePath = realPath(files, path, allowedMissingNames(options));
+    const shownPath = relativeTo === undefined ? absolutePath : relativePath(realPath(files, relativeTo), absolutePath);
+    await process.stdout.write(shownPath + terminator);
   });
 };
 
@@ -87,19 +90,19 @@ export const readlink: Program = async (process) => {
   );
   if (options.rest.length === 0) throw new UsageError("missing operand");
   const { files } = process;
+  const canonicalizes = ["f", "e", "m"].some(options.has);
+
   let code = 0;
-  for (const path of options.rest)
+  for (const path of options.rest) {
     try {
-      const text = ["f", "e", "m"].some(options.has)
-        ? realPath(files, path, allowedMissingNames(options))
-        : files.readLink(path);
+      const text = canonicalizes ? realPath(files, path, allowedMissingNames(options)) : files.readLink(path);
       await process.stdout.write(text + (options.has("n") ? "" : "\n"));
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      // the reason is printed only with `-v`
       if (options.has("v")) await printError(process, `${path}: ${error.message}`);
       code = 1;
     }
+  }
   return code;
 };
 

@@ -42,7 +42,10 @@ const DASH_TOKEN =
   /\s*(?:(0[xX][0-9a-fA-F]+|0[0-7]*|[1-9]\d*)|([A-Za-z_]\w*)|(<<=|>>=|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:()]))/y;
 const TOKEN =
   /\s*(?:(\d+#[\w@]+|0[xX][0-9a-fA-F]+|\d+)|([A-Za-z_]\w*)|(<<=|>>=|\*\*|\+\+|--|&&|\|\||[-+*/%&^|<>=!]=|<<|>>|[-+*/%&^|<>=!~?:,()[\]]))/y;
+/** Matches `=`, and compound operators such as `+=` and `<<=`. */
+const ASSIGNMENT_OPERATOR = /^(?:[-+*/%&^|]|<<|>>)?=$/;
 const DIGIT_NINE = "9".charCodeAt(0);
+/** The limit for nested parentheses and operators in one expression. */
 const MAX_DEPTH = 100;
 /** The recursion limit for variables whose values are themselves expressions. */
 const MAX_LOOKUP_DEPTH = 100;
@@ -101,15 +104,8 @@ function power(base: bigint, exponent: bigint): bigint {
   return result;
 }
 
-/** Parses an integer literal such as `10`, `0x1f`, `017` or `2#101`. Returns undefined if it is invalid. */
-function parseLiteral(text: string): bigint | undefined {
-  // Fast path: letters and `_` have higher character codes than digits, so this rejects names without running a regex.
-  if (text.charCodeAt(0) > DIGIT_NINE) return undefined;
-  const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
-  if (base === undefined) {
-    if (/^0[0-7]+$/.test(text)) return toInt64(BigInt(`0o${text.slice(1)}`));
-    return /^(?:0[xX][0-9a-fA-F]+|0|[1-9]\d*)$/.test(text) ? toInt64(BigInt(text)) : undefined;
-  }
+/** Returns undefined if a digit is invalid in this base. Up to base 36, letters are case-insensitive. */
+function parseDigitsInBase(digits: string, base: string): bigint | undefined {
   let value = 0n;
   for (const digit of Number(base) <= 36 ? digits.toLowerCase() : digits) {
     const digitValue = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ@_".indexOf(digit);
@@ -117,6 +113,19 @@ function parseLiteral(text: string): bigint | undefined {
     value = toInt64(value * BigInt(base) + BigInt(digitValue));
   }
   return value;
+}
+
+/** Parses an integer literal such as `10`, `0x1f`, `017` or `2#101`. Returns undefined if it is invalid. */
+function parseLiteral(text: string): bigint | undefined {
+  // Fast path: letters and `_` have higher character codes than digits, so this rejects names without running a regex.
+  if (text.charCodeAt(0) > DIGIT_NINE) return undefined;
+  const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
+  if (base !== undefined) return parseDigitsInBase(digits, base);
+
+  const isOctal = /^0[0-7]+$/.test(text);
+  if (isOctal) return toInt64(BigInt(`0o${text.slice(1)}`));
+  const isHexOrDecimal = /^(?:0[xX][0-9a-fA-F]+|0|[1-9]\d*)$/.test(text);
+  return isHexOrDecimal ? toInt64(BigInt(text)) : undefined;
 }
 
 class ArithmeticParser {
@@ -151,8 +160,9 @@ class ArithmeticParser {
 
   private advance(): void {
     this.previousTokenStart = this.tokenStart;
-    this.tokenStart =
-      this.position + (/^\s*/.exec(this.text.slice(this.position, this.position + 100))?.[0].length ?? 0);
+    const leadingSpace = /^\s*/.exec(this.text.slice(this.position, this.position + 100))?.[0] ?? "";
+    this.tokenStart = this.position + leadingSpace.length;
+
     const tokenPattern = this.isDash ? DASH_TOKEN : TOKEN;
     tokenPattern.lastIndex = this.position;
     const match = tokenPattern.exec(this.text);
@@ -171,8 +181,13 @@ class ArithmeticParser {
     return true;
   }
 
+  private increaseDepth(): void {
+    this.depth++;
+    if (this.depth > MAX_DEPTH) throw this.unexpectedToken();
+  }
+
   private parseComma(): ArithmeticExpression {
-    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
+    this.increaseDepth();
     let result = this.parseConditional();
     while (this.accept(",")) {
       const first = result;
@@ -191,7 +206,7 @@ class ArithmeticParser {
     if (!this.accept("?")) return test;
     const whenTrue = this.parseComma();
     if (!this.accept(":")) throw this.unexpectedToken();
-    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
+    this.increaseDepth();
     const whenFalse = this.parseConditional();
     this.depth--;
     return (context) => (test(context) !== 0n ? whenTrue(context) : whenFalse(context));
@@ -200,19 +215,15 @@ class ArithmeticParser {
   private parseBinary(level: number): ArithmeticExpression {
     if (level === PRECEDENCE_LEVELS.length) return this.parseExponentiation();
     let left = this.parseBinary(level + 1);
-    for (
-      let operator = this.token;
-      operator !== undefined && PRECEDENCE_LEVELS[level].includes(operator);
-      operator = this.token
-    ) {
+    while (this.token !== undefined && PRECEDENCE_LEVELS[level].includes(this.token)) {
+      const operator = this.token;
       this.advance();
       const { tokenStart } = this;
       const a = left;
       const b = this.parseBinary(level + 1);
-      const currentOperator = operator;
-      if (currentOperator === "&&") left = (context) => fromBoolean(a(context) !== 0n && b(context) !== 0n);
-      else if (currentOperator === "||") left = (context) => fromBoolean(a(context) !== 0n || b(context) !== 0n);
-      else left = (context) => applyOperator(currentOperator, a(context), b(context), tokenStart);
+      if (operator === "&&") left = (context) => fromBoolean(a(context) !== 0n && b(context) !== 0n);
+      else if (operator === "||") left = (context) => fromBoolean(a(context) !== 0n || b(context) !== 0n);
+      else left = (context) => applyOperator(operator, a(context), b(context), tokenStart);
     }
     return left;
   }
@@ -228,7 +239,7 @@ class ArithmeticParser {
   private parseUnary(): ArithmeticExpression {
     const operator = this.token;
     if (operator === undefined || !["-", "+", "!", "~", "++", "--"].includes(operator)) return this.parsePrimary();
-    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
+    this.increaseDepth();
     this.advance();
     if (operator === "++" || operator === "--") {
       const variable = this.parseVariable();
@@ -249,16 +260,8 @@ class ArithmeticParser {
       if (!this.accept(")")) throw this.unexpectedToken();
       return inside;
     }
-    if (this.token !== undefined && /^\d/.test(this.token)) {
-      const value = parseLiteral(this.token);
-      if (value === undefined)
-        throw new ArithmeticError(
-          ["expecting EOF", ASH_SYNTAX_ERROR, `${this.token}: value too great for base`],
-          this.tokenStart,
-        );
-      this.advance();
-      return () => value;
-    }
+    if (this.token !== undefined && /^\d/.test(this.token)) return this.parseNumber(this.token);
+
     const variable = this.parseVariable();
     const nextOperator = this.token;
     if (nextOperator === "++" || nextOperator === "--") {
@@ -269,19 +272,32 @@ class ArithmeticParser {
         return value;
       };
     }
-    // Unless an assignment operator such as `=` or `+=` follows, the variable is only read.
-    if (nextOperator === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(nextOperator)) return variable.get;
+    const isAssignment = nextOperator !== undefined && ASSIGNMENT_OPERATOR.test(nextOperator);
+    return isAssignment ? this.parseAssignment(variable, nextOperator) : variable.get;
+  }
+
+  private parseNumber(token: string): ArithmeticExpression {
+    const value = parseLiteral(token);
+    if (value === undefined)
+      throw new ArithmeticError(
+        ["expecting EOF", ASH_SYNTAX_ERROR, `${token}: value too great for base`],
+        this.tokenStart,
+      );
     this.advance();
-    if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
+    return () => value;
+  }
+
+  private parseAssignment(variable: ArithmeticVariable, operator: string): ArithmeticExpression {
+    this.advance();
+    this.increaseDepth();
     const { tokenStart } = this;
     const value = this.parseConditional();
     this.depth--;
-    if (nextOperator === "=") return (context) => variable.set(context, value(context));
+    if (operator === "=") return (context) => variable.set(context, value(context));
+
+    const binaryOperator = operator.slice(0, -1);
     return (context) =>
-      variable.set(
-        context,
-        applyOperator(nextOperator.slice(0, -1), variable.get(context), value(context), tokenStart),
-      );
+      variable.set(context, applyOperator(binaryOperator, variable.get(context), value(context), tokenStart));
   }
 
   private parseVariable(): ArithmeticVariable {
@@ -316,15 +332,21 @@ function evaluateValue(text: string | undefined, context: ArithmeticContext, loo
   return evaluateExpression(trimmed, context, lookupDepth + 1);
 }
 
-const [compileCached, compileCachedForDash] = [false, true].map((isDash) =>
-  memoize((text) => new ArithmeticParser(text, isDash, 1).parse()),
-);
+const createTopLevelCompiler = ({ isDash }: { isDash: boolean }): ((text: string) => ArithmeticExpression) =>
+  memoize((text) => new ArithmeticParser(text, isDash, 1).parse());
+const compileCached = createTopLevelCompiler({ isDash: false });
+const compileCachedForDash = createTopLevelCompiler({ isDash: true });
+
+function compile(text: string, isDash: boolean, lookupDepth: number): ArithmeticExpression {
+  // Only top-level expressions are cached, because a compiled expression captures its lookup depth.
+  if (lookupDepth === 1) return isDash ? compileCachedForDash(text) : compileCached(text);
+  return new ArithmeticParser(text, isDash, lookupDepth).parse();
+}
 
 function evaluateExpression(text: string, context: ArithmeticContext, lookupDepth: number): bigint {
   try {
-    // Only top-level expressions are cached, because a compiled expression captures its lookup depth.
-    if (lookupDepth === 1) return (context.isDash ? compileCachedForDash : compileCached)(text)(context);
-    return new ArithmeticParser(text, context.isDash, lookupDepth).parse()(context);
+    const expression = compile(text, context.isDash, lookupDepth);
+    return expression(context);
   } catch (error) {
     if (!(error instanceof ArithmeticError)) throw error;
     const [dash, ash, bash] = error.messages;

@@ -39,6 +39,7 @@ export type Option =
 /** A pending `break`, `continue` or `return`. */
 interface ControlTransfer {
   readonly kind: "break" | "continue" | "return";
+  /** The number of enclosing loops that `break` or `continue` applies to. */
   levels: number;
 }
 
@@ -47,20 +48,42 @@ const MAX_OUTPUT_BYTES = 32 * 1024 * 1024;
 /** The maximum nesting depth of functions, sourced files and `eval`. */
 const MAX_DEPTH = 1000;
 const STACK_UNWIND_INTERVAL = 16;
+/** A process substitution gets the highest free descriptor up to this one. */
+const MAX_SUBSTITUTION_FD = 63;
+
+/** Runs a list as the last thing that a subshell does, which allows the subshell to exec the final command. */
+const runAsSubshellBody = (shell: Shell, body: CommandList): Steps<number> => runList(shell, body, true);
+
+async function driveSubshell(shell: Shell, run: (shell: Shell) => Steps<number>): Promise<number> {
+  try {
+    return await drive(run(shell));
+  } catch (error) {
+    // In bash, a subshell exits with 1 after an error, regardless of the error's usual status.
+    if (!(error instanceof ShellError) || !shell.isBash) throw error;
+    await shell.reportError(error);
+    throw new ShellExit(1);
+  }
+}
+
+/** Decodes the output of a command substitution, without its trailing newlines and any NUL characters. */
+function decodeSubstitutionOutput(chunks: readonly Uint8Array[]): string {
+  const text = decode(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
+  let end = text.length;
+  while (text[end - 1] === "\n") end--;
+  return text.slice(0, end).replaceAll("\0", "");
+}
 
 /** Rewrites bash's `$(<file)` as `$(cat <file)`. */
 function rewriteFileRead(list: CommandList): CommandList {
   const [chain] = list;
   const [command] = chain?.first.commands ?? [];
-  if (command?.kind !== "simple" || command.redirections.length !== 1 || command.redirections[0].operator !== "<")
-    return list;
-  if (
-    list.length > 1 ||
-    chain.rest.length > 0 ||
-    chain.first.commands.length > 1 ||
-    command.words.length + command.assignments.length > 0
-  )
-    return list;
+  if (command?.kind !== "simple") return list;
+
+  const { words, assignments, redirections } = command;
+  const isOnlyCommand = list.length === 1 && chain.rest.length === 0 && chain.first.commands.length === 1;
+  const isLoneRedirection = words.length === 0 && assignments.length === 0 && redirections.length === 1;
+  if (!isOnlyCommand || !isLoneRedirection || redirections[0].operator !== "<") return list;
+
   const cat: ShellCommand = {
     ...command,
     words: [{ parts: [{ kind: "text", text: "cat", isQuoted: false }], plain: "cat" }],
@@ -104,9 +127,13 @@ export class Shell {
   /** How many loops surround the running command. */
   loopDepth = 0;
   functionDepth = 0;
+  /** The call stack, innermost function first. In bash it also includes sourced files and the script. */
+  calls: readonly string[] = [];
+  /** Descriptors of process substitutions, closed after the current command. */
+  substitutionFds: number[] = [];
   /** The exit codes of the last pipeline. */
   pipeStatus: readonly number[] = [];
-  /** The position of `getopts` within a word. */
+  /** The position of `getopts`: the value that it last gave OPTIND, and the offset within that word. */
   getoptsPosition = { index: 1, offset: 1 };
   /** Greater than 0 while a condition runs, which suspends `set -e`. */
   conditionDepth = 0;
@@ -141,6 +168,7 @@ export class Shell {
     this.pid = process.pid;
     this.startedAt = process.now();
     if (!parent) return;
+
     this.positional = parent.positional;
     this.name = parent.name;
     this.isNamed = parent.isNamed;
@@ -177,20 +205,15 @@ export class Shell {
     return specialParameter(this, name);
   }
 
-  /** The call stack, innermost function first. In bash it also includes sourced files and the script. */
-  calls: readonly string[] = [];
-
   /** Prints an error with the script name and line. */
   async printError(message: PerDialect<string>, line = this.line, name = this.command): Promise<void> {
     const command = name === undefined ? "" : `${name}: `;
     const linePrefix = this.isTyped ? "" : `line ${line}: `;
-    // The prefixes of dash, ash and bash.
-    const prefixes = [
-      `${line}: ${command}`,
-      `${command}${this.isNamed || command ? linePrefix : ""}`,
-      `${linePrefix}${command}`,
-    ] as const;
-    const scriptName = (this.isTyped ? undefined : this.fileName) ?? this.name;
+    const dashPrefix = `${line}: ${command}`;
+    const ashPrefix = this.isNamed || command ? `${command}${linePrefix}` : "";
+    const bashPrefix = `${linePrefix}${command}`;
+    const prefixes = [dashPrefix, ashPrefix, bashPrefix] as const;
+    const scriptName = this.isTyped ? this.name : (this.fileName ?? this.name);
     await this.print(`${scriptName}: ${forDialect(prefixes, this.dialect)}${forDialect(message, this.dialect)}\n`);
   }
 
@@ -203,7 +226,8 @@ export class Shell {
   }: ShellSyntaxError): Promise<void> {
     if (!this.isBash) return this.printError(messages, line, command);
     const isTypedAtPrompt = this.isTyped && file === undefined;
-    const name = this.isTyped && !isTypedAtPrompt ? `${this.name}: ${file}` : (this.fileName ?? this.name);
+    const isSourcedAtPrompt = this.isTyped && file !== undefined;
+    const name = isSourcedAtPrompt ? `${this.name}: ${file}` : (this.fileName ?? this.name);
     const sourcePrefix = this.textName === undefined ? "" : `${this.textName}: `;
     const linePrefix = isTypedAtPrompt ? "" : `line ${line}: `;
     const location = `${name}: ${sourcePrefix}${linePrefix}`;
@@ -213,9 +237,12 @@ export class Shell {
 
   /** Prints an error, and returns the status. */
   async reportError(error: ShellSyntaxError | ShellError): Promise<number> {
-    if (error instanceof ShellSyntaxError) await this.printSyntaxError(error);
-    else await this.printError(error.messages, this.line, error.command ?? this.command);
-    return error instanceof ShellSyntaxError ? 2 : forDialect(error.status, this.dialect);
+    if (error instanceof ShellSyntaxError) {
+      await this.printSyntaxError(error);
+      return 2;
+    }
+    await this.printError(error.messages, this.line, error.command ?? this.command);
+    return forDialect(error.status, this.dialect);
   }
 
   /** Prints an error of a builtin that busybox implements as an applet. In ash, such an error has no line number. */
@@ -289,14 +316,18 @@ export class Shell {
    * in a microtask, so that the JavaScript stack does not overflow.
    */
   *nested<T>(run: () => Steps<T>): Steps<T> {
-    if (++this.depth > MAX_DEPTH) {
+    this.depth++;
+    if (this.depth > MAX_DEPTH) {
       this.depth = 0;
       throw new ShellError("maximum nesting level exceeded");
     }
+
+    // Let other work run, if it is time to.
     const turn = this.process.turn();
     if (turn) yield turn;
     try {
-      return this.depth % STACK_UNWIND_INTERVAL === 0 ? yield Promise.resolve().then(() => drive(run())) : yield* run();
+      if (this.depth % STACK_UNWIND_INTERVAL === 0) return yield Promise.resolve().then(() => drive(run()));
+      return yield* run();
     } finally {
       this.depth--;
     }
@@ -315,16 +346,7 @@ export class Shell {
       program: (process) => {
         shell.process = process;
         shell.traps.process = process;
-        return shell.main(async () => {
-          try {
-            return await drive(run(shell));
-          } catch (error) {
-            // In bash, a subshell exits with 1 after an error, regardless of the error's usual status.
-            if (!(error instanceof ShellError) || !shell.isBash) throw error;
-            await shell.reportError(error);
-            throw new ShellExit(1);
-          }
-        });
+        return shell.main(() => driveSubshell(shell, run));
       },
       env: this.process.env,
       ...(descriptors ? { descriptors } : {}),
@@ -353,9 +375,10 @@ export class Shell {
     try {
       const run = (shell: Shell): Steps<number> => {
         if (!shell.isDash && !shell.extras.has("inherit_errexit")) shell.options.delete("errexit");
-        return runList(shell, body, true);
+        return runAsSubshellBody(shell, body);
       };
       const child = this.fork(run, new Map([...this.process.descriptors, [1, writer]]));
+
       const chunks: Uint8Array[] = [];
       for (let bytes = await this.readChunk(reader); bytes; bytes = await this.readChunk(reader)) {
         memory.grow(bytes.length);
@@ -363,10 +386,7 @@ export class Shell {
         chunks.push(bytes);
       }
       this.substitutionStatus = await this.process.until(child.exited);
-      const text = decode(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks));
-      let end = text.length;
-      while (text[end - 1] === "\n") end--;
-      return text.slice(0, end).replaceAll("\0", "");
+      return decodeSubstitutionOutput(chunks);
     } finally {
       memory.free();
       reader.release();
@@ -382,18 +402,14 @@ export class Shell {
   /** Starts a process substitution, `<(…)` or `>(…)`, and returns its path. */
   substituteProcess({ isRead, body }: WordPart & { readonly kind: "stream" }): string {
     const { reader, writer } = pipe();
-    // Take the highest free descriptor up to 63.
-    let fd = 63;
+    let fd = MAX_SUBSTITUTION_FD;
     while (this.process.descriptors.has(fd)) fd--;
-    this.fork(
-      (shell) => runList(shell, body, true),
-      new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]),
-    );
+
+    // The subshell gets one end of the pipe as its standard output or input, and this shell gets the other end.
+    const subshellDescriptors = new Map([...this.process.descriptors, isRead ? [1, writer] : [0, reader]]);
+    this.fork((shell) => runAsSubshellBody(shell, body), subshellDescriptors);
     this.process.assign(fd, isRead ? reader : writer);
     this.substitutionFds.push(fd);
     return `/dev/fd/${fd}`;
   }
-
-  /** Descriptors of process substitutions, closed after the current command. */
-  substitutionFds: number[] = [];
 }

@@ -7,7 +7,14 @@ import type { ControllerContext } from "../../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../../client/errors.js";
 import { timestamp } from "../../../client/helpers/time.js";
 import { modifyIfSameUid } from "../../runtime/writes.js";
-import { hasFinalizer, type PersistentVolume, VOLUMES, withFinalizer, withoutFinalizer } from "../api.js";
+import {
+  hasFinalizer,
+  type KubeMeta,
+  type PersistentVolume,
+  VOLUMES,
+  withFinalizer,
+  withoutFinalizer,
+} from "../api.js";
 import type { Drivers, VolumeDriver } from "../driver/driver.js";
 import { requireSecret } from "../secrets.js";
 import { BY_VOLUME, VOLUME_ATTACHMENTS, type VolumeAttachment } from "./api.js";
@@ -18,6 +25,14 @@ export function attacherFinalizer(driver: string): string {
   const name = driver.replace(/[^a-zA-Z0-9-]/g, "-");
   return `external-attacher/${name.endsWith("-") ? `${name}X` : name}`;
 }
+
+/** Returns undefined, which means no update, if the object already has the finalizer or is being deleted. */
+const withFinalizerIfNeeded = <T extends KubeMeta>(object: T, finalizer: string): T | undefined =>
+  object.metadata.deletionTimestamp || hasFinalizer(object, finalizer) ? undefined : withFinalizer(object, finalizer);
+
+/** Returns undefined, which means no update, if the object does not have the finalizer. */
+const withoutFinalizerIfPresent = <T extends KubeMeta>(object: T, finalizer: string): T | undefined =>
+  hasFinalizer(object, finalizer) ? withoutFinalizer(object, finalizer) : undefined;
 
 export class ExternalAttacher {
   private readonly client: Client;
@@ -36,6 +51,30 @@ export class ExternalAttacher {
     subresource = "",
   ): Promise<VolumeAttachment> {
     return modifyIfSameUid(this.client.resource<VolumeAttachment>(VOLUME_ATTACHMENTS), attachment, change, subresource);
+  }
+
+  private updateStatus(
+    attachment: VolumeAttachment,
+    change: (old: VolumeAttachment["status"]) => NonNullable<VolumeAttachment["status"]>,
+  ): Promise<VolumeAttachment> {
+    return this.modifyAttachment(attachment, (current) => ({ ...current, status: change(current.status) }), "status");
+  }
+
+  private findVolume({ spec: { source } }: VolumeAttachment): PersistentVolume | undefined {
+    return source.persistentVolumeName ? this.informers.volumes.get("", source.persistentVolumeName) : undefined;
+  }
+
+  /** Throws if the volume is being deleted. */
+  private addVolumeFinalizer(volume: PersistentVolume, finalizer: string): Promise<void> {
+    const deletionMessage = `PersistentVolume "${volume.metadata.name}" is marked for deletion`;
+    if (volume.metadata.deletionTimestamp) throw new Error(deletionMessage);
+    return this.client
+      .resource<PersistentVolume>(VOLUMES)
+      .modify("", volume.metadata.name ?? "", (current) => withFinalizerIfNeeded(current, finalizer))
+      .then((updated) => {
+        // The finalizer was not added if the volume's deletion began in the meantime.
+        if (!hasFinalizer(updated, finalizer)) throw new Error(deletionMessage);
+      });
   }
 
   /** Attaches or detaches the VolumeAttachment with this name. */
@@ -71,56 +110,29 @@ export class ExternalAttacher {
     const { attacher, nodeName, source } = attachment.spec;
     const finalizer = attacherFinalizer(attacher);
     try {
-      const volume = source.persistentVolumeName
-        ? this.informers.volumes.get("", source.persistentVolumeName)
-        : undefined;
+      const volume = this.findVolume(attachment);
       if (!volume)
         throw new Error(
           `could not get PersistentVolume: persistentvolume "${source.persistentVolumeName ?? ""}" not found`,
         );
-      if (!hasFinalizer(volume, finalizer)) {
-        if (volume.metadata.deletionTimestamp)
-          throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
-        const updated = await this.client
-          .resource<PersistentVolume>(VOLUMES)
-          .modify("", volume.metadata.name ?? "", (current) =>
-            current.metadata.deletionTimestamp || hasFinalizer(current, finalizer)
-              ? undefined
-              : withFinalizer(current, finalizer),
-          );
-        // The finalizer was not added if the volume's deletion began in the meantime.
-        if (!hasFinalizer(updated, finalizer))
-          throw new Error(`PersistentVolume "${volume.metadata.name}" is marked for deletion`);
-      }
+      if (!hasFinalizer(volume, finalizer)) await this.addVolumeFinalizer(volume, finalizer);
       const protectedAttachment = await this.modifyAttachment(attachment, (current) =>
-        current.metadata.deletionTimestamp || hasFinalizer(current, finalizer)
-          ? undefined
-          : withFinalizer(current, finalizer),
+        withFinalizerIfNeeded(current, finalizer),
       );
       if (protectedAttachment.metadata.deletionTimestamp) return;
+
       const secret = volume.spec.csi?.controllerPublishSecretRef;
       await requireSecret(this.client, secret, `failed to load secret "${secret?.namespace}/${secret?.name}"`);
       const metadata = await driver.attach?.({ volume, node: nodeName, readOnly: false });
-      await this.modifyAttachment(
-        attachment,
-        (current) => ({
-          ...current,
-          status: {
-            attached: true,
-            ...(metadata && Object.keys(metadata).length ? { attachmentMetadata: { ...metadata } } : {}),
-          },
-        }),
-        "status",
-      );
+      await this.updateStatus(attachment, () => ({
+        attached: true,
+        ...(metadata && Object.keys(metadata).length ? { attachmentMetadata: { ...metadata } } : {}),
+      }));
     } catch (error) {
       // `syncAttachment` ignores NotFound. Other errors are recorded in the status before they are rethrown.
       if (isNotFound(error)) throw error;
       const attachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
-      await this.modifyAttachment(
-        attachment,
-        (current) => ({ ...current, status: { ...current.status, attached: false, attachError } }),
-        "status",
-      );
+      await this.updateStatus(attachment, (old) => ({ ...old, attached: false, attachError }));
       throw error;
     }
   }
@@ -130,32 +142,22 @@ export class ExternalAttacher {
    * attachment's status.
    */
   private async detach(attachment: VolumeAttachment, driver: VolumeDriver): Promise<void> {
-    const { attacher, nodeName, source } = attachment.spec;
+    const { attacher, nodeName } = attachment.spec;
     const finalizer = attacherFinalizer(attacher);
     // Without the attacher's finalizer, there is nothing left to detach.
     if (!hasFinalizer(attachment, finalizer)) return;
+
     try {
-      const volume = source.persistentVolumeName
-        ? this.informers.volumes.get("", source.persistentVolumeName)
-        : undefined;
+      const volume = this.findVolume(attachment);
       if (volume) await driver.detach?.(volume, nodeName);
     } catch (error) {
       const detachError = { message: errorMessage(error), time: timestamp(this.ctx.clock.now()) };
-      await this.modifyAttachment(
-        attachment,
-        (current) => ({
-          ...current,
-          status: { attached: current.status?.attached ?? false, ...current.status, detachError },
-        }),
-        "status",
-      );
+      await this.updateStatus(attachment, (old) => ({ attached: old?.attached ?? false, ...old, detachError }));
       throw error;
     }
-    if (attachment.status?.attached)
-      await this.modifyAttachment(attachment, (current) => ({ ...current, status: { attached: false } }), "status");
-    await this.modifyAttachment(attachment, (current) =>
-      hasFinalizer(current, finalizer) ? withoutFinalizer(current, finalizer) : undefined,
-    );
+
+    if (attachment.status?.attached) await this.updateStatus(attachment, () => ({ attached: false }));
+    await this.modifyAttachment(attachment, (current) => withoutFinalizerIfPresent(current, finalizer));
   }
 
   /** Removes the attacher's finalizer from a terminating volume once it is detached from all nodes. */
@@ -165,7 +167,7 @@ export class ExternalAttacher {
     for (const finalizer of volume.metadata.finalizers ?? []) {
       if (!finalizer.startsWith("external-attacher/")) continue;
       const removeFinalizer = (current: PersistentVolume): PersistentVolume | undefined =>
-        hasFinalizer(current, finalizer) ? withoutFinalizer(current, finalizer) : undefined;
+        withoutFinalizerIfPresent(current, finalizer);
       await modifyIfSameUid(this.client.resource<PersistentVolume>(VOLUMES), volume, removeFinalizer).catch(
         ignoreErrors(isNotFound),
       );

@@ -13,7 +13,7 @@ import { className, typeName } from "../../wire/types.js";
 import { parseRecord } from "../../wire/zone-file.js";
 import type { AnswerTemplate, TemplateContext } from "./text.js";
 
-/** The settings of one `template`. Zones in lower case, without the trailing dot. */
+/** The settings of one `template` directive. Zones are in lower case, without the trailing dot. */
 export interface Template {
   readonly zones: readonly string[];
   /** The query class to match. 255 (ANY) matches every class. */
@@ -24,6 +24,7 @@ export interface Template {
   readonly authorities: readonly AnswerTemplate[];
   readonly additionals: readonly AnswerTemplate[];
   readonly rcode: number;
+  /** The zones in which a query that matches no pattern is passed on, instead of failing. */
   readonly fallthrough: readonly string[];
 }
 
@@ -31,10 +32,13 @@ const ANY = 255;
 
 const servfail = (error?: string): DnsAnswer => emptyAnswer(RCODE.SERVFAIL, { error, by: "template" });
 
-const findLongestZone = (name: string, zones: readonly string[]): string | undefined =>
-  zones
-    .filter((zone) => isInZone(name, zone))
-    .reduce<string | undefined>((longest, zone) => (zone.length >= (longest?.length ?? 0) ? zone : longest), undefined);
+function findLongestZone(name: string, zones: readonly string[]): string | undefined {
+  let longest: string | undefined;
+  for (const zone of zones) {
+    if (isInZone(name, zone) && zone.length >= (longest?.length ?? 0)) longest = zone;
+  }
+  return longest;
+}
 
 const appliesTo = (rule: Template, question: DnsQuestion): boolean =>
   (rule.type === ANY || question.type === ANY || rule.type === question.type) &&
@@ -86,6 +90,44 @@ async function resolveCnames(
   return { answers, tc };
 }
 
+/** Throws if a template cannot be rendered, or does not yield a valid record. */
+function renderAnswer(rule: Template, data: TemplateContext): DnsAnswer {
+  const render = (texts: readonly AnswerTemplate[]): ResourceRecord[] =>
+    texts.map((text) => parseRecord(text.render(data)));
+  const answers = render(rule.answers);
+  const additionals = render(rule.additionals);
+  const authorities = render(rule.authorities);
+  const dependsOnClient = [...rule.answers, ...rule.additionals, ...rule.authorities].some(
+    (text) => text.dependsOnClient,
+  );
+  return { rcode: rule.rcode, aa: true, answers, authorities, additionals, fixed: !dependsOnClient, by: "template" };
+}
+
+function answerFromTemplate(
+  rule: Template,
+  data: TemplateContext,
+  request: DnsRequest,
+  resolve: DnsHandler,
+): DnsAnswer | Promise<DnsAnswer> {
+  if (rule.rcode === RCODE.SERVFAIL) return servfail();
+  let rendered: DnsAnswer;
+  try {
+    rendered = renderAnswer(rule, data);
+  } catch (error) {
+    return servfail((error as Error).message);
+  }
+
+  const { type } = request.question;
+  const isAddressQuery = type === TYPE.A || type === TYPE.AAAA;
+  const mustFollowCnames = isAddressQuery && rendered.answers.some((record) => record.data.type === TYPE.CNAME);
+  if (!mustFollowCnames) return rendered;
+  return resolveCnames(rendered.answers, request, resolve).then((resolved) => ({
+    ...rendered,
+    ...resolved,
+    fixed: false,
+  }));
+}
+
 /**
  * Answers queries with records rendered from templates. Calls `onMatch` for each match, to update metrics. Source:
  * CoreDNS plugin/template.
@@ -95,42 +137,6 @@ export function template(
   resolve: DnsHandler,
   onMatch: (data: TemplateContext) => void,
 ): DnsPlugin {
-  const renderAnswer = (rule: Template, data: TemplateContext, request: DnsRequest): DnsAnswer | Promise<DnsAnswer> => {
-    if (rule.rcode === RCODE.SERVFAIL) return servfail();
-    const render = (texts: readonly AnswerTemplate[]): ResourceRecord[] =>
-      texts.map((text) => parseRecord(text.render(data)));
-    let rendered: DnsAnswer;
-    try {
-      const answers = render(rule.answers);
-      const additionals = render(rule.additionals);
-      const authorities = render(rule.authorities);
-      const dependsOnClient = [...rule.answers, ...rule.additionals, ...rule.authorities].some(
-        (text) => text.dependsOnClient,
-      );
-      rendered = {
-        rcode: rule.rcode,
-        aa: true,
-        answers,
-        authorities,
-        additionals,
-        fixed: !dependsOnClient,
-        by: "template",
-      };
-    } catch (error) {
-      return servfail((error as Error).message);
-    }
-    const { type } = request.question;
-    const hasCname =
-      (type === TYPE.A || type === TYPE.AAAA) && rendered.answers.some(({ data }) => data.type === TYPE.CNAME);
-    return hasCname
-      ? resolveCnames(rendered.answers, request, resolve).then((resolved) => ({
-          ...rendered,
-          ...resolved,
-          fixed: false,
-        }))
-      : rendered;
-  };
-
   return {
     name: "template",
     serve(request, next) {
@@ -141,7 +147,7 @@ export function template(
         const data = matchTemplate(rule, request, zone);
         if (data) {
           onMatch(data);
-          return renderAnswer(rule, data, request);
+          return answerFromTemplate(rule, data, request, resolve);
         }
         // The template covers this zone and type, but no pattern matched. That is an error unless `fallthrough`
         // applies.

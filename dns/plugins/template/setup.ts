@@ -7,7 +7,7 @@ import { rcodeNumber } from "../../wire/rcodes.js";
 import { RCODE } from "../../wire/records.js";
 import { classNumber, typeNumber } from "../../wire/types.js";
 import { type Template, template } from "./serve.js";
-import { type AnswerTemplate, parseTemplate } from "./text.js";
+import { type AnswerTemplate, parseTemplate, type TemplateContext } from "./text.js";
 
 const MAX_REGEXP = 10_000;
 const UNSUPPORTED: readonly string[] = ["ederror", "var", "expr"];
@@ -65,6 +65,7 @@ function parseTemplateDirective(directive: CorefileDirective, blockZones: readon
   if (queryClass === undefined) throw new CorefileError(line, `invalid query class ${classText}`);
   const queryType = type === type.toUpperCase() ? typeNumber(type) : undefined;
   if (queryType === undefined) throw new CorefileError(line, `invalid RR class ${type}`);
+
   const defaults: Template = {
     zones: resolvePluginZones(zones, blockZones),
     class: queryClass,
@@ -77,15 +78,15 @@ function parseTemplateDirective(directive: CorefileDirective, blockZones: readon
     fallthrough: [],
   };
   const parsed = parseProperties(directive, defaults, PROPERTIES, propertyError);
+  // A template without `match` applies to every name.
   return parsed.patterns.length > 0 ? parsed : { ...parsed, patterns: [{ pattern: /.*/, source: ".*" }] };
 }
 
-export const setup: PluginSetup = (_directive, { block, resolve, metrics, server }, directives) =>
-  template(
-    directives.map((directive) => parseTemplateDirective(directive, block.zones)),
-    resolve,
-    (data) => {
-      const labels = { server, zone: data.Zone, view: "", class: data.Class, type: data.Type };
-      metrics.counter("coredns_template_matches_total", "Counter of template regex matches.", labels).value++;
-    },
-  );
+export const setup: PluginSetup = (_directive, { block, resolve, metrics, server }, directives) => {
+  const templates = directives.map((directive) => parseTemplateDirective(directive, block.zones));
+  const countMatch = (data: TemplateContext): void => {
+    const labels = { server, zone: data.Zone, view: "", class: data.Class, type: data.Type };
+    metrics.counter("coredns_template_matches_total", "Counter of template regex matches.", labels).value++;
+  };
+  return template(templates, resolve, countMatch);
+};

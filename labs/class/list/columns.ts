@@ -59,18 +59,24 @@ export const hasLetters = (cell = ""): boolean => /\p{L}/u.test(cell);
 function rowHasNonNameHeading(rows: readonly ListRow[], index: number): boolean {
   const row = rows[index];
   const below = rows.slice(index + 1, index + 3);
-  return (
-    row.every((cell) => !/^\d+$|@/.test(cell)) &&
-    row.some(
-      (cell, column) =>
-        NON_NAME_HEADING.test(headingKey(cell)) && below.some((next) => /[\d@]/.test(next[column] ?? "")),
-    )
-  );
+  const hasNumberOrEmail = row.some((cell) => /^\d+$|@/.test(cell));
+  if (hasNumberOrEmail) return false;
+
+  const hasDigitOrEmailBelow = (column: number): boolean => below.some((next) => /[\d@]/.test(next[column] ?? ""));
+  return row.some((cell, column) => NON_NAME_HEADING.test(headingKey(cell)) && hasDigitOrEmailBelow(column));
 }
 
+/** Whether joining these columns gives each row a different name. Empty names are ignored. */
 function areDistinct(rows: readonly ListRow[], columns: readonly number[]): boolean {
   const names = rows.map((row) => columns.map((column) => row[column] ?? "").join("")).filter(Boolean);
   return new Set(names).size === names.length;
+}
+
+/** Finds the columns with a heading such as "Name". Headings with a remark count only if there are no others. */
+function findFullNameColumns(header: ListRow): number[] {
+  const exactMatches = indexesOf(header, (cell) => FULL_NAME_HEADING.test(normalizeHeading(cell)));
+  if (exactMatches.length > 0) return exactMatches;
+  return indexesOf(header, (cell) => FULL_NAME_HEADING.test(headingKey(cell)));
 }
 
 /** Finds the columns whose headings unambiguously denote a person's name or a part of it. */
@@ -79,21 +85,28 @@ function findClearNameColumns(header: ListRow, rows: readonly ListRow[]): number
   const [given, middle, family] = [GIVEN_NAME_HEADING, MIDDLE_NAME_HEADING, FAMILY_NAME_HEADING].map((part) =>
     indexesOf(header, (cell) => part.test(headingKey(cell))).slice(0, 1),
   );
-  const exactMatches = indexesOf(header, (cell) => FULL_NAME_HEADING.test(normalizeHeading(cell)));
-  const fullNameColumns =
-    exactMatches.length > 0 ? exactMatches : indexesOf(header, (cell) => FULL_NAME_HEADING.test(headingKey(cell)));
+  const fullNameColumns = findFullNameColumns(header);
   const givenAndFamilyCount = given.length + family.length;
+
   // In "Name, Surname" or "성, 이름", the plain "Name" column holds only the other part of the name.
   const isNameColumnPartial =
     givenAndFamilyCount === 1 &&
     fullNameColumns.length === 1 &&
     /^(?:name|이름)$/.test(headingKey(header[fullNameColumns[0]]));
   if (fullNameColumns.length > 0 && !isNameColumnPartial) return asSeparateChoices(fullNameColumns);
+  if (givenAndFamilyCount === 0) return [];
+
   const parts = [...given, ...middle, ...family, ...fullNameColumns].sort((a, b) => a - b);
   // A lone "First" or "Last", without the word "name", is not enough.
-  if (givenAndFamilyCount === 0 || (parts.length === 1 && !/name/i.test(header[parts[0]]))) return [];
+  if (parts.length === 1 && !/name/i.test(header[parts[0]])) return [];
+
   // With Korean headings (성 means family name), the family name comes first.
-  if (family.length > 0 && /^성/.test(headingKey(header[family[0]]))) return [[...new Set([...family, ...parts])]];
+  const hasKoreanHeading = family.length > 0 && /^성/.test(headingKey(header[family[0]]));
+  if (hasKoreanHeading) {
+    const familyNameFirst = [...new Set([...family, ...parts])];
+    return [familyNameFirst];
+  }
+
   // Earlier releases read only headings that end in the word "name", and so skipped "Surname". Keep doing that if the
   // names are still distinct, because learners' folders are named after them.
   const legacyColumns = parts.filter((column) => ENDS_IN_NAME.test(header[column]));
@@ -108,12 +121,14 @@ function findLikelyNameColumns(rows: readonly ListRow[], index: number): number[
   const row = rows[index];
   const isFirst = index === 0;
   const isHeader = rowHasNonNameHeading(rows, index);
+  if (!isHeader && !isFirst) return [];
+
   const roleColumns = indexesOf(
     row,
-    (cell, column) => ROLE_HEADING.test(headingKey(cell)) && (isHeader || (isFirst && column === 0)),
+    (cell, column) => ROLE_HEADING.test(headingKey(cell)) && (isHeader || column === 0),
   );
   if (roleColumns.length > 0) return asSeparateChoices(roleColumns);
-  return isHeader || isFirst ? asSeparateChoices(indexesOf(row, (cell) => ANY_NAME.test(withoutRemark(cell)))) : [];
+  return asSeparateChoices(indexesOf(row, (cell) => ANY_NAME.test(withoutRemark(cell))));
 }
 
 /**
@@ -122,9 +137,9 @@ function findLikelyNameColumns(rows: readonly ListRow[], index: number): number[
  */
 export function findByHeading(rows: readonly ListRow[]): NameColumns | undefined {
   const topRows = rows.slice(0, MAX_HEADER_ROW);
-  for (const [header, row] of topRows.entries()) {
-    const choices = findClearNameColumns(row, rows.slice(header + 1));
-    if (choices.length > 0) return { headerIndex: header, choices };
+  for (const [headerIndex, row] of topRows.entries()) {
+    const choices = findClearNameColumns(row, rows.slice(headerIndex + 1));
+    if (choices.length > 0) return { headerIndex, choices };
   }
   return topRows
     .map((_, headerIndex) => ({ headerIndex, choices: findLikelyNameColumns(rows, headerIndex) }))
@@ -135,50 +150,55 @@ export function findByHeading(rows: readonly ListRow[]): NameColumns | undefined
 const findNonNameHeaderRow = (rows: readonly ListRow[]): number =>
   rows.slice(0, MAX_HEADER_ROW).findIndex((_, index) => rowHasNonNameHeading(rows, index));
 
+const looksLikeName = (cell: string): boolean => hasLetters(cell) && !/[\d@]/.test(cell);
+
 /**
  * Guesses the name columns from the cells. The first column wins if its cells are distinct and mostly contain letters.
  * Otherwise, every column that looks like names is a candidate.
  */
 export function findByContent(rows: readonly ListRow[]): NameColumns {
-  const header = findNonNameHeaderRow(rows);
-  const body = rows.slice(header + 1);
+  const headerIndex = findNonNameHeaderRow(rows);
+  const body = rows.slice(headerIndex + 1);
   const mostCellsMatch = (column: number, test: (cell: string) => boolean): boolean =>
     body.filter((row) => test(row[column] ?? "")).length > body.length / 2;
   const hasNonNameHeading = (column: number): boolean =>
-    NON_NAME_HEADING.test(headingKey(rows[header]?.[column] ?? ""));
+    NON_NAME_HEADING.test(headingKey(rows[headerIndex]?.[column] ?? ""));
   if (!hasNonNameHeading(0) && mostCellsMatch(0, hasLetters) && areDistinct(body, [0]))
-    return { headerIndex: header, choices: [[0]] };
+    return { headerIndex, choices: [[0]] };
+
   const widestRow = body.reduce((a, b) => (b.length > a.length ? b : a), []);
   const columns = indexesOf(
     widestRow,
-    (_, column) =>
-      mostCellsMatch(column, (cell) => hasLetters(cell) && !/[\d@]/.test(cell)) && !hasNonNameHeading(column),
+    (_, column) => mostCellsMatch(column, looksLikeName) && !hasNonNameHeading(column),
   );
   const distinct = columns.filter((column) => areDistinct(body, [column]));
   // Prefer columns without duplicates, unless the first column looks like names. Otherwise, a repeated name there would
   // go unreported, and a column of notes could be read instead.
   const candidates = distinct.length === 0 || columns[0] === 0 ? columns : distinct;
-  if (candidates.length > 0) return { headerIndex: header, choices: asSeparateChoices(candidates) };
+  if (candidates.length > 0) return { headerIndex, choices: asSeparateChoices(candidates) };
+
   // The list has only numbers and email addresses. Use the first column as names, unless it holds row numbers. In that
   // case, offer all columns.
   const hasRowNumbers = body[0]?.[0] === "1";
-  return { headerIndex: header, choices: asSeparateChoices(hasRowNumbers ? indexesOf(widestRow, Boolean) : [0]) };
+  return { headerIndex, choices: asSeparateChoices(hasRowNumbers ? indexesOf(widestRow, Boolean) : [0]) };
 }
 
 /** Finds the columns that the user chose by heading or one-based number. Returns undefined if they do not exist. */
 export function findChosen(rows: readonly ListRow[], wanted: readonly string[]): NameColumns | undefined {
   const isNumber = (selector: string): boolean => /^\d+$/.test(selector);
+  if (wanted.every(isNumber)) {
+    const columns = wanted.map((selector) => Number(selector) - 1);
+    if (!columns.every((column) => rows.some((row) => row[column]))) return undefined;
+    return { headerIndex: findByHeading(rows)?.headerIndex ?? findNonNameHeaderRow(rows), choices: [columns] };
+  }
+
+  // The header is the first row that has all of the chosen headings.
   const columnsIn = (row: ListRow): number[] =>
     wanted.map((selector) =>
       isNumber(selector)
         ? Number(selector) - 1
         : row.findIndex((cell) => normalizeHeading(cell) === normalizeHeading(selector)),
     );
-  if (wanted.every(isNumber)) {
-    const columns = wanted.map((selector) => Number(selector) - 1);
-    if (!columns.every((column) => rows.some((row) => row[column]))) return undefined;
-    return { headerIndex: findByHeading(rows)?.headerIndex ?? findNonNameHeaderRow(rows), choices: [columns] };
-  }
-  const header = rows.findIndex((row) => !columnsIn(row).includes(-1));
-  return header === -1 ? undefined : { headerIndex: header, choices: [columnsIn(rows[header])] };
+  const headerIndex = rows.findIndex((row) => !columnsIn(row).includes(-1));
+  return headerIndex === -1 ? undefined : { headerIndex, choices: [columnsIn(rows[headerIndex])] };
 }

@@ -24,9 +24,12 @@ const JSON_VALUE_FIELDS = new Set(["default", "example"]);
 export function isSame(a: unknown, b: unknown, isMap = false): boolean {
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isSame(item, b[i]));
   if (!isObject(a) || !isObject(b)) return semanticEqual(a, b);
+
   const isSameAt = (key: string): boolean => {
-    if (!isMap && JSON_VALUE_FIELDS.has(key)) return reflectEqual(a[key], b[key]);
-    return !isMap && MAP_FIELDS.has(key) ? isSame(a[key] ?? {}, b[key] ?? {}, true) : isSame(a[key], b[key]);
+    if (isMap) return isSame(a[key], b[key]);
+    if (JSON_VALUE_FIELDS.has(key)) return reflectEqual(a[key], b[key]);
+    const holdsMap = MAP_FIELDS.has(key);
+    return holdsMap ? isSame(a[key] ?? {}, b[key] ?? {}, holdsMap) : isSame(a[key], b[key]);
   };
   for (const key in a) if (!isSameAt(key)) return false;
   for (const key in b) if (!(key in a) && !isSameAt(key)) return false;
@@ -54,26 +57,30 @@ export interface DefinitionSpec extends Pick<CustomResourceDefinitionSpec, "grou
   readonly hasVersions: boolean;
 }
 
+/** Returns the names of the per-version fields that are equal in all versions. */
+function findSharedFields([first, ...otherVersions]: readonly CustomResourceDefinitionVersion[]): readonly string[] {
+  if (!first) return [];
+  return PER_VERSION.filter((field) => otherVersions.every((version) => isSame(version[field], first[field])));
+}
+
 export function normalizeSpec(spec: Partial<CustomResourceDefinitionSpec> | undefined): DefinitionSpec {
   const { group = "", names, scope = "", conversion, preserveUnknownFields = false } = spec ?? {};
   const versions = spec?.versions ?? [];
-  const [first, ...otherVersions] = versions;
-  const sharedFields = first
-    ? PER_VERSION.filter((field) => otherVersions.every((version) => isSame(version[field], first[field])))
-    : [];
-  const pick = (version: PerVersion, fields: readonly string[]): PerVersion =>
-    Object.fromEntries(Object.entries(version).filter(([key]) => fields.includes(key)));
+  const sharedFields = findSharedFields(versions);
+  const onlyShared = (version: PerVersion): PerVersion =>
+    Object.fromEntries(Object.entries(version).filter(([key]) => sharedFields.includes(key)));
   const withoutShared = (version: CustomResourceDefinitionVersion): DefinitionVersion =>
     Object.fromEntries(
-      Object.entries(version).filter(([key]) => !(sharedFields as string[]).includes(key)),
+      Object.entries(version).filter(([key]) => !sharedFields.includes(key)),
     ) as unknown as DefinitionVersion;
+
   return {
     group,
     names: names ?? { plural: "", kind: "" },
     scope,
     ...(conversion ? { conversion } : {}),
     preserveUnknownFields,
-    shared: first ? pick(first, sharedFields) : {},
+    shared: versions[0] ? onlyShared(versions[0]) : {},
     versions: versions.map(withoutShared),
     hasVersions: Boolean(spec?.versions),
   };

@@ -84,21 +84,26 @@ export function planStatus(
   listDefinitions: () => Iterable<CustomResourceDefinition>,
   now: number,
 ): CustomResourceDefinitionStatus | undefined {
+  // This is undefined if the accepted names are up to date.
   const naming = nameDefinition(definition, listDefinitions);
   const areNamesAccepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
   const nonStructural = nonStructuralCondition(definition);
-  const oldConditions = conditionsOf(definition);
-  // Remove the NonStructuralSchema condition once the schema is fixed.
-  const wasFixed = !nonStructural && conditionOf(definition, "NonStructuralSchema") !== undefined;
-  let conditions = wasFixed ? oldConditions.filter(({ type }) => type !== "NonStructuralSchema") : oldConditions;
-  for (const condition of [
+  const desiredConditions = [
     naming?.condition,
     establishedCondition(definition, areNamesAccepted),
     approvalCondition(definition),
     nonStructural,
-  ])
-    if (condition && !isEquivalentCondition(conditionOf(definition, condition.type), condition))
-      conditions = withCondition(conditions, condition, now);
+  ];
+
+  const oldConditions = conditionsOf(definition);
+  // Remove the NonStructuralSchema condition once the schema is fixed.
+  const wasFixed = !nonStructural && conditionOf(definition, "NonStructuralSchema") !== undefined;
+  let conditions = wasFixed ? oldConditions.filter(({ type }) => type !== "NonStructuralSchema") : oldConditions;
+  for (const condition of desiredConditions) {
+    if (!condition || isEquivalentCondition(conditionOf(definition, condition.type), condition)) continue;
+    conditions = withCondition(conditions, condition, now);
+  }
+
   // Every change above creates a new array, so the same array means that no condition has changed.
   if (!naming && conditions === oldConditions) return undefined;
   return {

@@ -65,12 +65,12 @@ export function validateStatusUpdate(
   metadataErrors: readonly FieldError[] = [],
 ): FieldError[] {
   const { schema, scale } = rules;
-  const status = schema.properties.get("status");
-  const errors = [
-    ...(status && object.status !== undefined ? validateSchema(object.status, status, old.status, "status") : []),
-    ...validateScaleStatus(object, scale),
-    ...newDuplicates(object, old, schema),
-  ];
+  const statusSchema = schema.properties.get("status");
+  const schemaErrors =
+    statusSchema && object.status !== undefined
+      ? validateSchema(object.status, statusSchema, old.status, "status")
+      : [];
+  const errors = [...schemaErrors, ...validateScaleStatus(object, scale), ...newDuplicates(object, old, schema)];
   return addCelErrors(errors, rules, metadataErrors, object, old);
 }
 
@@ -84,7 +84,9 @@ export function validateSchema(value: unknown, { props }: Structural, old?: unkn
 /** Reports duplicates in set and map lists, unless the old object already had duplicates. */
 const newDuplicates = (object: ApiObject, old: ApiObject, schema: Structural): FieldError[] => {
   const errors = validateListTypes(object, schema);
-  return errors.length > 0 && validateListTypes(old, schema).length > 0 ? [] : errors;
+  if (errors.length === 0) return errors;
+  const hadDuplicates = validateListTypes(old, schema).length > 0;
+  return hadDuplicates ? [] : errors;
 };
 
 /**

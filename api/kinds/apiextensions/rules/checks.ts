@@ -4,6 +4,7 @@
  */
 import { children } from "../../../cel/ast.js";
 import type { CelValue } from "../../../cel/evaluate/values.js";
+import type { CheckedExpression } from "../../../cel/index.js";
 import { typeText } from "../../../cel/types.js";
 import { memoizePerSchema } from "../../schema/schema.js";
 import { type Structural, toStructural } from "../structural.js";
@@ -17,12 +18,35 @@ import { createValueReader, plainValue } from "./values.js";
 /** A node's compiled rules, and the function that converts its values to CEL. */
 interface SchemaRules {
   readonly list: readonly CompiledRule[];
+  /** Whether any rule reads `oldSelf`. */
   readonly usesOld: boolean;
   readonly read: (value: unknown) => CelValue;
 }
 
 /** The CEL operators whose result depends on a list's `x-kubernetes-list-type`. */
 const LIST_TYPE_OPERATORS = new Set(["_==_", "_!=_", "_+_"]);
+
+const SCALARS = new Set([
+  "bool",
+  "int",
+  "uint",
+  "double",
+  "string",
+  "bytes",
+  "google.protobuf.Duration",
+  "google.protobuf.Timestamp",
+  "null_type",
+  "type",
+]);
+
+/** The list type (set or map) matters only if an expression compares or adds non-scalar values. */
+function dependsOnListTypes({ facts }: CheckedExpression): boolean {
+  for (const [call, { name }] of facts.calls) {
+    if (!LIST_TYPE_OPERATORS.has(name)) continue;
+    if (children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg))))) return true;
+  }
+  return false;
+}
 
 /** Keeps only an expression's program, to free the much larger syntax tree and type information. */
 const programOnly = (expression: Runnable | undefined): Runnable | undefined =>
@@ -38,13 +62,8 @@ function compileSchemaRules(
   const checked = list
     .flatMap(({ rule, message }) => [rule, message])
     .flatMap((item) => (item && "checked" in item ? [item.checked] : []));
-  // The list type (set or map) matters only if a rule compares or adds non-scalar values.
-  const needsListTypes = checked.some(({ facts }) =>
-    Array.from(facts.calls).some(
-      ([call, { name }]) =>
-        LIST_TYPE_OPERATORS.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg)))),
-    ),
-  );
+  const needsListTypes = checked.some(dependsOnListTypes);
+
   // Only the fields that the rules read need to be converted to CEL values.
   const uses = collectFieldUses(
     checked.map(({ tree }) => tree),
@@ -53,6 +72,7 @@ function compileSchemaRules(
   const readValue = (createValueReader(node, uses, needsListTypes, isResource) ?? ((value) => value)) as (
     value: CelValue,
   ) => CelValue;
+
   const compacted = list.map((item) => ({ ...item, rule: programOnly(item.rule), message: programOnly(item.message) }));
   return {
     list: compacted,
@@ -60,18 +80,6 @@ function compileSchemaRules(
     read: (value) => readValue(plainValue(value, uses) as CelValue),
   };
 }
-const SCALARS = new Set([
-  "bool",
-  "int",
-  "uint",
-  "double",
-  "string",
-  "bytes",
-  "google.protobuf.Duration",
-  "google.protobuf.Timestamp",
-  "null_type",
-  "type",
-]);
 
 /** The checks of a node's children. */
 interface ChildChecks {
@@ -105,10 +113,21 @@ export class RuleChecks implements ChildChecks {
 
   /** The node's rules. They are compiled on first use, because many CRDs never have an object. */
   get rules(): SchemaRules | undefined {
-    if (!this.declared || !this.ruleSchema.props["x-kubernetes-validations"]?.length) return undefined;
+    if (!this.declared || !hasOwnRules(this.ruleSchema)) return undefined;
     this.compiled ??= compileSchemaRules(this.ruleSchema, this.node, this.declared, this.isResource);
     return this.compiled;
   }
+}
+
+const hasOwnRules = ({ props }: Structural): boolean => Boolean(props["x-kubernetes-validations"]?.length);
+
+/**
+ * Returns the CEL type of a property. A property whose name CEL cannot express is missing from its parent's type, but
+ * may still have its own rules.
+ */
+function propertyType(name: string, typeSchema: Structural, parentType: DeclType | undefined): DeclType | undefined {
+  const escaped = escapeName(name);
+  return escaped === undefined ? declaredType(typeSchema, isEmbedded(typeSchema)) : parentType?.fields?.get(escaped);
 }
 
 /** Builds checks from the rules in `ruleSchema` and the types in `node`. The two differ inside an `allOf`. */
@@ -127,15 +146,12 @@ function buildChecks(
     typeof child === "object" && typeof typeSchema === "object" && nodesWithRules.has(child)
       ? buildChecks(child, typeSchema, type, isEmbedded(typeSchema), nodesWithRules)
       : undefined;
+
   const properties = new Map<string, RuleChecks>();
   for (const [name, child] of ruleSchema.properties) {
     if (!nodesWithRules.has(child)) continue;
     const typeSchema = node.properties.get(name);
-    const escaped = escapeName(name);
-    // A property whose name CEL cannot express is missing from the parent's type, but may still have its own rules.
-    const type =
-      typeSchema &&
-      (escaped === undefined ? declaredType(typeSchema, isEmbedded(typeSchema)) : declared?.fields?.get(escaped));
+    const type = typeSchema && propertyType(name, typeSchema, declared);
     const checks = type && buildChild(child, typeSchema, type);
     if (checks) properties.set(name, checks);
   }
@@ -145,19 +161,16 @@ function buildChecks(
     const inner = toStructural(part);
     return buildChecks(inner, node, declared, isResource, findSchemasWithRules(inner).nodes) ?? [];
   });
-  const isEmpty =
-    !ruleSchema.props["x-kubernetes-validations"]?.length &&
-    properties.size === 0 &&
-    !additional &&
-    !items &&
-    allOf.length === 0;
-  return isEmpty
-    ? undefined
-    : new RuleChecks(ruleSchema, node, declared, isResource, { properties, additional, items, allOf });
+
+  const hasChildChecks = properties.size > 0 || additional || items || allOf.length > 0;
+  if (!hasOwnRules(ruleSchema) && !hasChildChecks) return undefined;
+  return new RuleChecks(ruleSchema, node, declared, isResource, { properties, additional, items, allOf });
 }
 
 /** The rules of a kind's schema; undefined when it has none. */
 export const getRuleChecks = memoizePerSchema((schema: Structural): RuleChecks | undefined => {
   const { hasRulesOutsideAllOf, nodes } = findSchemasWithRules(schema);
-  return hasRulesOutsideAllOf ? buildChecks(schema, schema, declaredType(schema, true), true, nodes) : undefined;
+  if (!hasRulesOutsideAllOf) return undefined;
+  const isResource = true;
+  return buildChecks(schema, schema, declaredType(schema, isResource), isResource, nodes);
 });

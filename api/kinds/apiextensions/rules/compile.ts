@@ -41,6 +41,20 @@ function createEnvironment(declared: DeclType, optionalOld: boolean): CelEnviron
   });
 }
 
+function unescapeSelectedField(expr: Expr, facts: CheckedExpression["facts"]): void {
+  const [operand, name] = fieldSelectionOf(expr);
+  // Escaped names, such as `a__dash__b`, always contain two underscores.
+  if (!operand || !name?.includes("__")) return;
+  // Map keys are not escaped.
+  const [operandType] = unwrapOptional(facts.typeOf(operand));
+  if (operandType.kind !== "struct") return;
+
+  const unescaped = unescapeName(name);
+  if (unescaped === undefined) return;
+  if (expr.kind === "select") Object.assign(expr, { field: unescaped, written: name });
+  else if (expr.kind === "call") (expr.args[1] as { value: string }).value = unescaped;
+}
+
 /**
  * Rewrites a syntax tree in place, replacing CEL's escaped field names with the JSON names. The program can then read
  * objects directly, without a copy that has escaped keys.
@@ -52,13 +66,7 @@ function unescapeFieldNames({ tree, facts }: CheckedExpression): void {
     if (seen.has(expr)) continue;
     seen.add(expr);
     stack.push(...children(expr));
-    const [operand, name] = fieldSelectionOf(expr);
-    // Escaped names, such as `a__dash__b`, always contain two underscores. Map keys are not escaped.
-    if (!operand || !name?.includes("__") || unwrapOptional(facts.typeOf(operand))[0].kind !== "struct") continue;
-    const unescaped = unescapeName(name);
-    if (unescaped === undefined) continue;
-    if (expr.kind === "select") Object.assign(expr, { field: unescaped, written: name });
-    else if (expr.kind === "call") (expr.args[1] as { value: string }).value = unescaped;
+    unescapeSelectedField(expr, facts);
   }
 }
 
@@ -82,6 +90,7 @@ function compile(environment: CelEnvironment, text: string, wanted: "bool" | "st
     return {
       error: isMessage ? "messageExpression must evaluate to a string" : "cel expression must evaluate to a bool",
     };
+
   unescapeFieldNames(checked);
   const program = programOf(checked);
   return "error" in program
@@ -111,16 +120,17 @@ export function compileRules(
   return rules.map((source) => {
     const { rule = "", messageExpression = "", optionalOldSelf = false } = source;
     if (rule.trim() === "") return { source, rule: undefined, message: undefined, usesOld: false, field: "" };
+
     const environment = environments.get(optionalOldSelf) ?? createEnvironment(declared, optionalOldSelf);
     environments.set(optionalOldSelf, environment);
     const compiled = compile(environment, rule, "bool");
-    const failed = "error" in compiled;
+    if ("error" in compiled) return { source, rule: compiled, message: undefined, usesOld: false, field: "" };
     return {
       source,
       rule: compiled,
-      message: failed || messageExpression === "" ? undefined : compile(environment, messageExpression, "string"),
-      usesOld: !failed && compiled.program.variables.includes("oldSelf"),
-      field: failed ? "" : formatFieldPath(source.fieldPath, node),
+      message: messageExpression === "" ? undefined : compile(environment, messageExpression, "string"),
+      usesOld: compiled.program.variables.includes("oldSelf"),
+      field: formatFieldPath(source.fieldPath, node),
     };
   });
 }

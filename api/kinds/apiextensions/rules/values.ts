@@ -24,31 +24,40 @@ import { ENTIRE_VALUE, type FieldUsage } from "./uses.js";
 type ValueReader = (value: CelValue) => CelValue | CelError;
 
 const DAY = 86_400_000_000_000n;
-/** The names of each duration unit, and its length. The last name also matches as a prefix, as in `seconds`. */
-const UNITS: readonly (readonly [names: readonly string[], ns: bigint])[] = [
-  [["ns", "nano"], 1n],
-  [["us", "µs", "micro"], 1000n],
-  [["ms", "milli"], 1_000_000n],
-  [["s", "sec"], 1_000_000_000n],
-  [["m", "min"], 60_000_000_000n],
-  [["h", "hr", "hour"], 3_600_000_000_000n],
-  [["d", "day"], DAY],
-  [["w", "wk", "week"], 7n * DAY],
+/**
+ * The units of a duration. A word names a unit if it is one of its symbols, or starts with its prefix, as `seconds`
+ * does.
+ */
+const UNITS: readonly { readonly symbols: readonly string[]; readonly prefix: string; readonly ns: bigint }[] = [
+  { symbols: ["ns"], prefix: "nano", ns: 1n },
+  { symbols: ["us", "µs"], prefix: "micro", ns: 1000n },
+  { symbols: ["ms"], prefix: "milli", ns: 1_000_000n },
+  { symbols: ["s"], prefix: "sec", ns: 1_000_000_000n },
+  { symbols: ["m"], prefix: "min", ns: 60_000_000_000n },
+  { symbols: ["h", "hr"], prefix: "hour", ns: 3_600_000_000_000n },
+  { symbols: ["d"], prefix: "day", ns: DAY },
+  { symbols: ["w", "wk"], prefix: "week", ns: 7n * DAY },
 ];
+
+const COUNT_AND_UNIT = /(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g;
+
+/** Adds up terms such as `3 days`, in nanoseconds. Returns undefined if no term has a known unit. */
+function parseScalaDuration(text: string): bigint | undefined {
+  let total: bigint | undefined;
+  for (const [, count = "", unitText = ""] of text.matchAll(COUNT_AND_UNIT)) {
+    const word = unitText.toLowerCase();
+    const unit = UNITS.find(({ symbols, prefix }) => symbols.includes(word) || word.startsWith(prefix));
+    if (unit) total = BigInt.asIntN(64, (total ?? 0n) + BigInt(count) * unit.ns);
+  }
+  return total;
+}
 
 /**
  * Parses a duration in Go syntax (`1h30m`) or Scala syntax (`3 days`). Source: kube-openapi
  * pkg/validation/strfmt/duration.go.
  */
 function readDuration(text: string): CelValue | CelError {
-  let ns = parseDuration(text);
-  if (ns === undefined)
-    for (const [, count = "", unit = ""] of text.matchAll(/(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g)) {
-      const word = unit.toLowerCase();
-      for (const [names, size] of UNITS)
-        if (names.includes(word) || word.startsWith(names[names.length - 1]))
-          ns = BigInt.asIntN(64, (ns ?? 0n) + BigInt(count) * size);
-    }
+  const ns = parseDuration(text) ?? parseScalaDuration(text);
   return ns === undefined
     ? new CelError(`Invalid duration ${text}: unable to parse ${text} as duration`)
     : new CelDuration(ns);
@@ -92,10 +101,12 @@ function objectReader(node: Structural, usage: FieldUsage, keepListTypes: boolea
   const fieldReaders: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
   for (const [name, property] of node.properties) {
     const fieldUsage = usage.isEntire ? ENTIRE_VALUE : usage.fields.get(name);
-    const read = fieldUsage && createValueReader(property, fieldUsage, keepListTypes);
-    if (fieldUsage && (read || property.props.nullable)) fieldReaders.push([name, unlessNull(read)]);
+    if (!fieldUsage) continue;
+    const read = createValueReader(property, fieldUsage, keepListTypes);
+    if (read || property.props.nullable) fieldReaders.push([name, unlessNull(read)]);
   }
   if (fieldReaders.length === 0) return undefined;
+
   return (value) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
     let copy: Record<string, unknown> | undefined;
@@ -195,6 +206,7 @@ function toPlain(value: unknown): unknown {
   return Object.fromEntries(entries.map(([key, item]) => [key, toPlain(item)]));
 }
 
+/** Like `hasExactWrapper`, but searches only the fields that rules read. */
 function usesExactWrapper(value: unknown, { isEntire, fields }: FieldUsage): boolean {
   if (isEntire || typeof value !== "object" || value === null || isExactWrapper(value)) return hasExactWrapper(value);
   for (const [name, use] of fields) if (usesExactWrapper((value as Record<string, unknown>)[name], use)) return true;

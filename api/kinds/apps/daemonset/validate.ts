@@ -33,6 +33,7 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
     return [notSupported(path, showInternal("DaemonSetUpdateStrategy", strategy), ["RollingUpdate", "OnDelete"])];
   const rolling = strategy.rollingUpdate;
   if (!rolling) return [required(`${path}.rollingUpdate`)];
+
   const fieldPath = `${path}.rollingUpdate`;
   const { maxUnavailable = 0, maxSurge = 0 } = rolling;
   const errors = [
@@ -41,6 +42,7 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
     ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
     ...validateAtMost100Percent(maxSurge, `${fieldPath}.maxSurge`),
   ];
+
   const allowsUnavailable = intOrPercentValue(maxUnavailable) !== 0;
   const allowsSurge = intOrPercentValue(maxSurge) !== 0;
   if (allowsUnavailable && allowsSurge)
@@ -59,8 +61,11 @@ function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): Field
   );
   const compiled = compileSelector(selector);
   if (compiled) errors.push(...validateTemplateLabels(spec.template, compiled, "spec.template"));
-  if (selector && Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
+  const isSelectorEmpty =
+    selector && Object.keys(selector.matchLabels ?? {}).length === 0 && !selector.matchExpressions?.length;
+  if (isSelectorEmpty)
     errors.push(invalid("spec.selector", showSelector(selector), "empty selector is invalid for daemonset"));
+
   errors.push(
     ...validatePodTemplateSpec(spec.template, "spec.template", options),
     ...validateLongRunningTemplate(spec.template, "DaemonSet", "spec.template"),

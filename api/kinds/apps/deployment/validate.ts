@@ -35,12 +35,14 @@ function validateStrategy(strategy: DeploymentStrategy, path: string): FieldErro
     return [notSupported(path, showInternal("DeploymentStrategy", strategy), ["Recreate", "RollingUpdate"])];
   const rolling = strategy.rollingUpdate;
   if (!rolling) return [required(`${path}.rollingUpdate`, "this should be defaulted and never be nil")];
+
   const fieldPath = `${path}.rollingUpdate`;
   const { maxUnavailable = 0, maxSurge = 0 } = rolling;
+  const areBothZero = intOrPercentValue(maxUnavailable) === 0 && intOrPercentValue(maxSurge) === 0;
   return [
     ...validatePositiveIntOrPercent(maxUnavailable, `${fieldPath}.maxUnavailable`),
     ...validatePositiveIntOrPercent(maxSurge, `${fieldPath}.maxSurge`),
-    ...(intOrPercentValue(maxUnavailable) === 0 && intOrPercentValue(maxSurge) === 0
+    ...(areBothZero
       ? [invalid(`${fieldPath}.maxUnavailable`, maxUnavailable, "may not be 0 when `maxSurge` is 0")]
       : []),
     ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
@@ -59,8 +61,8 @@ export function validateReplicaSelector(
   if (!selector) errors.push(required(path));
   else {
     errors.push(...validateLabelSelector(selector, {}, path));
-    if (Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-      errors.push(invalid(path, showSelector(selector), "empty selector is invalid for deployment"));
+    const isEmpty = Object.keys(selector.matchLabels ?? {}).length === 0 && !selector.matchExpressions?.length;
+    if (isEmpty) errors.push(invalid(path, showSelector(selector), "empty selector is invalid for deployment"));
   }
   const compiled = compileSelector(selector);
   if (!compiled) errors.push(invalid(path, showSelector(selector), "invalid label selector"));
@@ -79,9 +81,10 @@ function validateSpec(object: Deployment, options: PodValidationOptions): FieldE
   ];
   if (spec.revisionHistoryLimit !== undefined)
     errors.push(...validateNonnegative(spec.revisionHistoryLimit, "spec.revisionHistoryLimit"));
-  errors.push(
-    ...validateNonnegative(parseInt64(object.metadata.annotations?.[ROLLBACK_TO] ?? "") ?? 0, "spec.rollback.version"),
-  );
+
+  const rollbackRevision = parseInt64(object.metadata.annotations?.[ROLLBACK_TO] ?? "") ?? 0;
+  errors.push(...validateNonnegative(rollbackRevision, "spec.rollback.version"));
+
   const deadline = spec.progressDeadlineSeconds;
   if (deadline !== undefined) {
     errors.push(...validateNonnegative(deadline, "spec.progressDeadlineSeconds"));

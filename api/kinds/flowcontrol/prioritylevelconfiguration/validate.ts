@@ -23,8 +23,22 @@ const MAX_QUEUES = 10_000_000;
  */
 const MAX_ENTROPY_BITS = 60;
 
-const isInvalidPercent = (value: number | undefined): boolean =>
-  typeof value === "number" && (value < 0 || value > 100);
+const validateShares = (shares: number, path: string): FieldError[] =>
+  shares < 0 ? [invalid(path, shares, "must be a non-negative integer")] : [];
+
+function validatePercent(value: number | undefined, path: string): FieldError[] {
+  const isOutOfRange = typeof value === "number" && (value < 0 || value > 100);
+  return isOutOfRange ? [invalid(path, value, "must be between 0 and 100, inclusive")] : [];
+}
+
+function findHandSizeProblem(handSize: number, queues: number): string | undefined {
+  if (handSize <= 0) return "must be positive";
+  if (handSize > queues) return `should not be greater than queues (${queues})`;
+  const entropyBits = Math.ceil(Math.log2(queues) * handSize);
+  if (entropyBits > MAX_ENTROPY_BITS)
+    return `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`;
+  return undefined;
+}
 
 function validateQueuing(queuing: QueuingConfiguration, path: string): FieldError[] {
   const { queues = 0, handSize = 0, queueLengthLimit = 0 } = queuing;
@@ -33,18 +47,9 @@ function validateQueuing(queuing: QueuingConfiguration, path: string): FieldErro
   if (queues <= 0) errors.push(invalid(`${path}.queues`, queues, "must be positive"));
   else if (queues > MAX_QUEUES)
     errors.push(invalid(`${path}.queues`, queues, `must not be greater than ${MAX_QUEUES}`));
-  const handSizePath = `${path}.handSize`;
-  if (handSize <= 0) errors.push(invalid(handSizePath, handSize, "must be positive"));
-  else if (handSize > queues)
-    errors.push(invalid(handSizePath, handSize, `should not be greater than queues (${queues})`));
-  else if (Math.ceil(Math.log2(queues) * handSize) > MAX_ENTROPY_BITS)
-    errors.push(
-      invalid(
-        handSizePath,
-        handSize,
-        `required entropy bits of deckSize ${queues} and handSize ${handSize} should not be greater than ${MAX_ENTROPY_BITS}`,
-      ),
-    );
+
+  const handSizeProblem = findHandSizeProblem(handSize, queues);
+  if (handSizeProblem) errors.push(invalid(`${path}.handSize`, handSize, handSizeProblem));
   return errors;
 }
 
@@ -61,11 +66,11 @@ function validateLimitResponse(response: LimitResponse, path: string): FieldErro
 
 function validateLimited(limited: LimitedPriorityLevelConfiguration, path: string): FieldError[] {
   const { nominalConcurrencyShares: shares = 0, limitResponse, lendablePercent, borrowingLimitPercent } = limited;
-  const errors =
-    shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
-  errors.push(...validateLimitResponse(limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`));
-  if (isInvalidPercent(lendablePercent))
-    errors.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
+  const errors = [
+    ...validateShares(shares, `${path}.nominalConcurrencyShares`),
+    ...validateLimitResponse(limitResponse ?? ({} as LimitResponse), `${path}.limitResponse`),
+    ...validatePercent(lendablePercent, `${path}.lendablePercent`),
+  ];
   if (typeof borrowingLimitPercent === "number" && borrowingLimitPercent < 0)
     errors.push(
       invalid(`${path}.borrowingLimitPercent`, borrowingLimitPercent, "if specified, must be a non-negative integer"),
@@ -77,11 +82,10 @@ function validateExempt(
   { nominalConcurrencyShares: shares = 0, lendablePercent }: ExemptPriorityLevelConfiguration,
   path: string,
 ): FieldError[] {
-  const errors =
-    shares < 0 ? [invalid(`${path}.nominalConcurrencyShares`, shares, "must be a non-negative integer")] : [];
-  if (isInvalidPercent(lendablePercent))
-    errors.push(invalid(`${path}.lendablePercent`, lendablePercent, "must be between 0 and 100, inclusive"));
-  return errors;
+  return [
+    ...validateShares(shares, `${path}.nominalConcurrencyShares`),
+    ...validatePercent(lendablePercent, `${path}.lendablePercent`),
+  ];
 }
 
 function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): FieldError[] {
@@ -89,6 +93,7 @@ function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): Field
   const errors: FieldError[] = [];
   if ((name === "exempt") !== (type === "Exempt"))
     errors.push(invalid("spec.type", typed(type), "must be 'Exempt' if and only if `name` is 'exempt'"));
+
   if (type === "Exempt") {
     if (limited) errors.push(forbidden("spec.limited", "must be nil if the type is not Limited"));
     if (exempt) errors.push(...validateExempt(exempt, "spec.exempt"));
@@ -104,6 +109,7 @@ function validateSpec(spec: PriorityLevelConfigurationSpec, name: string): Field
 function validateMandatory(object: PriorityLevelConfiguration, name: string): FieldError[] {
   const fixedSpec = Object.hasOwn(MANDATORY_LEVELS, name) ? MANDATORY_LEVELS[name] : undefined;
   if (!fixedSpec) return [];
+
   const spec = name === "exempt" ? { ...object.spec, exempt: fixedSpec.exempt } : object.spec;
   if (internalEqual("PriorityLevelConfigurationSpec", spec, fixedSpec)) return [];
   const mandatoryPart = name === "exempt" ? "spec of 'exempt' except the 'spec.exempt' field" : `spec of '${name}'`;

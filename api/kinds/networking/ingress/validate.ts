@@ -47,6 +47,7 @@ function validateBackend(backend: IngressBackend | undefined, field: string): Fi
   if (service && resource) return [invalid(field, "", "cannot set both resource and service backends")];
   if (resource) return validateReference(resource, `${field}.resource`);
   if (!service) return [invalid(field, "", "resource or service backend is required")];
+
   const fieldPath = `${field}.service`;
   const errors = validateRequired(service.name, isDNS1123Label, `${fieldPath}.name`);
   const { name, number } = service.port ?? {};
@@ -112,9 +113,8 @@ function validateRule(rule: IngressRule, field: string, options: IngressValidati
     if (parseIPSloppy(name)) errors.push(invalid(`${field}.host`, name, "must be a DNS name, not an IP address"));
     errors.push(...validateHost(name, `${field}.host`));
   }
-  return options.allowInvalidWildcardRules && name.includes("*")
-    ? errors
-    : [...errors, ...validateRuleValue(rule, field)];
+  const skipsPaths = options.allowInvalidWildcardRules && name.includes("*");
+  return skipsPaths ? errors : [...errors, ...validateRuleValue(rule, field)];
 }
 
 const validateTLS = (tls: IngressTLS, field: string, options: IngressValidationOptions): FieldError[] => [
@@ -159,19 +159,28 @@ export const validateIngressUpdate = (object: Ingress, old: Ingress): FieldError
 export const loadBalancerIngress = (object: Ingress): readonly IngressLoadBalancerIngress[] =>
   object.status?.loadBalancer?.ingress ?? [];
 
+/** `oldIPs` are the stored addresses, which stay valid even if they fail the strict IP syntax. */
+function validateLoadBalancerAddress(
+  { ip, hostname }: IngressLoadBalancerIngress,
+  path: string,
+  oldIPs: readonly string[],
+): FieldError[] {
+  const errors: FieldError[] = [];
+  if (ip) errors.push(...isValidIPForLegacyField(`${path}.ip`, ip, true, oldIPs));
+  if (hostname) {
+    errors.push(...validateDNS1123Subdomain(hostname, `${path}.hostname`));
+    if (parseIPSloppy(hostname))
+      errors.push(invalid(`${path}.hostname`, hostname, "must be a DNS name, not an IP address"));
+  }
+  return errors;
+}
+
 export function validateIngressStatusUpdate(object: Ingress, old: Ingress): FieldError[] {
-  const oldIPs = loadBalancerIngress(old).flatMap((point) => point.ip || []);
+  const oldIPs = loadBalancerIngress(old).flatMap(({ ip }) => ip || []);
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...loadBalancerIngress(object).flatMap(({ ip, hostname }, i) => {
-      const itemPath = `status.loadBalancer.ingress[${i}]`;
-      return [
-        ...(ip ? isValidIPForLegacyField(`${itemPath}.ip`, ip, true, oldIPs) : []),
-        ...(hostname ? validateDNS1123Subdomain(hostname, `${itemPath}.hostname`) : []),
-        ...(hostname && parseIPSloppy(hostname)
-          ? [invalid(`${itemPath}.hostname`, hostname, "must be a DNS name, not an IP address")]
-          : []),
-      ];
-    }),
+    ...loadBalancerIngress(object).flatMap((address, i) =>
+      validateLoadBalancerAddress(address, `status.loadBalancer.ingress[${i}]`, oldIPs),
+    ),
   ];
 }

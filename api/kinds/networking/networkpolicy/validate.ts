@@ -22,6 +22,18 @@ interface NetworkPolicyValidationOptions {
   readonly storedCidrs: readonly string[];
 }
 
+function validatePortRange(startPort: number, endPort: number | undefined, field: string): FieldError[] {
+  const errors = isValidPortNum(startPort).map((text) => invalid(`${field}.port`, startPort, text));
+  if (endPort === undefined) return errors;
+
+  const tooLow = (value: number): FieldError =>
+    invalid(`${field}.endPort`, value, "must be greater than or equal to `port`");
+  // The error shows `port` as the invalid value, or `endPort` in releases with CorrectedValidationErrors.
+  if (endPort < startPort)
+    errors.push(revisedBy("CorrectedValidationErrors", tooLow(startPort), () => tooLow(endPort)));
+  return [...errors, ...isValidPortNum(endPort).map((text) => invalid(`${field}.endPort`, endPort, text))];
+}
+
 function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
   const errors: FieldError[] = [];
   const protocol = port.protocol ?? undefined;
@@ -29,6 +41,7 @@ function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
   const endPort = port.endPort ?? undefined;
   if (protocol !== undefined && !PROTOCOLS.includes(protocol))
     errors.push(notSupported(`${field}.protocol`, protocol, PROTOCOLS));
+
   if (startPort === undefined) {
     if (endPort !== undefined)
       errors.push(invalid(`${field}.endPort`, endPort, "may not be specified when `port` is not specified"));
@@ -39,14 +52,7 @@ function validatePort(port: NetworkPolicyPort, field: string): FieldError[] {
       errors.push(invalid(`${field}.endPort`, endPort, "may not be specified when `port` is non-numeric"));
     return [...errors, ...isValidPortName(startPort).map((text) => invalid(`${field}.port`, startPort, text))];
   }
-  errors.push(...isValidPortNum(startPort).map((text) => invalid(`${field}.port`, startPort, text)));
-  if (endPort === undefined) return errors;
-  const tooLow = (value: number): FieldError =>
-    invalid(`${field}.endPort`, value, "must be greater than or equal to `port`");
-  // The error shows `port` as the invalid value, or `endPort` in releases with CorrectedValidationErrors.
-  if (endPort < startPort)
-    errors.push(revisedBy("CorrectedValidationErrors", tooLow(startPort), () => tooLow(endPort)));
-  return [...errors, ...isValidPortNum(endPort).map((text) => invalid(`${field}.endPort`, endPort, text))];
+  return [...errors, ...validatePortRange(startPort, endPort, field)];
 }
 
 function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyValidationOptions): FieldError[] {
@@ -59,9 +65,9 @@ function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyVa
     errors.push(...isValidCIDRForLegacyField(itemPath, text, true, options.storedCidrs));
     const except = parseCIDRSloppy(text);
     if (!except) continue;
-    const isInside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
-    if (!isInside || cidr.prefix >= except.prefix)
-      errors.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
+    const startsInside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
+    const isSmaller = except.prefix > cidr.prefix;
+    if (!startsInside || !isSmaller) errors.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
   }
   return errors;
 }
@@ -103,9 +109,16 @@ const rulesOf = (spec: Partial<NetworkPolicySpec> | undefined): NetworkPolicyRul
   })),
 ];
 
+function validatePolicyTypes(types: readonly string[]): FieldError[] {
+  if (types.length > TYPES.length)
+    return [invalid("spec.policyTypes", types, "may not specify more than two policyTypes")];
+  return types.flatMap((type, i) =>
+    TYPES.includes(type) ? [] : [notSupported(`spec.policyTypes[${i}]`, type, TYPES)],
+  );
+}
+
 function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyValidationOptions): FieldError[] {
   const selector = spec.podSelector ?? {};
-  const types: readonly string[] = spec.policyTypes ?? [];
   const errors = validateLabelSelector(
     selector,
     { allowInvalidLabelValueInSelector: options.allowInvalidLabelValues },
@@ -115,12 +128,7 @@ function validateSpec(spec: Partial<NetworkPolicySpec>, options: NetworkPolicyVa
     errors.push(...ports.flatMap((port, i) => validatePort(port, `${field}.ports[${i}]`)));
     errors.push(...peers.flatMap((peer, i) => validatePeer(peer, `${peersField}[${i}]`, options)));
   }
-  if (types.length > TYPES.length)
-    return [...errors, invalid("spec.policyTypes", types, "may not specify more than two policyTypes")];
-  return [
-    ...errors,
-    ...types.flatMap((type, i) => (TYPES.includes(type) ? [] : [notSupported(`spec.policyTypes[${i}]`, type, TYPES)])),
-  ];
+  return [...errors, ...validatePolicyTypes(spec.policyTypes ?? [])];
 }
 
 export const validateNetworkPolicy = (object: NetworkPolicy): FieldError[] =>

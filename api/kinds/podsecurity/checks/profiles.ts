@@ -29,18 +29,18 @@ export const appArmorProfile: PodSecurityCheck = ({ securityContexts, annotation
   const badAnnotations = Object.entries(annotations).filter(
     ([key, value]) => key.startsWith(APPARMOR_ANNOTATION_PREFIX) && !isAllowedAppArmor(value),
   );
-  if (violating.length + badAnnotations.length === 0) return undefined;
-  const subjects = [
-    ...(violating.length > 0 ? [describeContextOwners(violating)] : []),
-    ...(badAnnotations.length > 0 ? [plural("annotation", badAnnotations)] : []),
-  ].join(" and ");
+  if (violating.length === 0 && badAnnotations.length === 0) return undefined;
+
+  const subjects: string[] = [];
+  if (violating.length > 0) subjects.push(describeContextOwners(violating));
+  if (badAnnotations.length > 0) subjects.push(plural("annotation", badAnnotations));
   const values = [
     ...sortedUnique(violating.map(({ context }) => context.appArmorProfile?.type ?? "")),
     ...badAnnotations.map(([key, value]) => `${key}=${quote(value)}`).sort(),
   ];
   return {
     reason: plural("forbidden AppArmor profile", values),
-    detail: `${subjects} must not set AppArmor profile type to ${quoted(values)}`,
+    detail: `${subjects.join(" and ")} must not set AppArmor profile type to ${quoted(values)}`,
   };
 };
 
@@ -51,20 +51,18 @@ export const seLinuxOptions =
   ({ securityContexts }) => {
     const typeOf = ({ context }: ScopedSecurityContext): string => context.seLinuxOptions?.type ?? "";
     const isBadType = (type: string): boolean => type !== "" && !allowed.includes(type);
+    const setsUser = ({ context }: ScopedSecurityContext): boolean => Boolean(context.seLinuxOptions?.user);
+    const setsRole = ({ context }: ScopedSecurityContext): boolean => Boolean(context.seLinuxOptions?.role);
     const violating = securityContexts.filter(
-      (scopedContext) =>
-        isBadType(typeOf(scopedContext)) ||
-        scopedContext.context.seLinuxOptions?.user ||
-        scopedContext.context.seLinuxOptions?.role,
+      (scoped) => isBadType(typeOf(scoped)) || setsUser(scoped) || setsRole(scoped),
     );
     if (violating.length === 0) return undefined;
+
     const types = sortedUnique(violating.map(typeOf).filter(isBadType));
-    const details = [
-      ...(types.length > 0 ? [formatNames("type", types)] : []),
-      ...(["user", "role"] as const)
-        .filter((field) => violating.some(({ context }) => context.seLinuxOptions?.[field]))
-        .map((field) => `${field} may not be set`),
-    ];
+    const details: string[] = [];
+    if (types.length > 0) details.push(formatNames("type", types));
+    if (violating.some(setsUser)) details.push("user may not be set");
+    if (violating.some(setsRole)) details.push("role may not be set");
     return {
       reason: "seLinuxOptions",
       detail: `${describeContextOwners(violating)} set forbidden securityContext.seLinuxOptions: ${details.join("; ")}`,
@@ -104,8 +102,10 @@ export function seccompProfile({ securityContexts }: PodSecuritySubject): PodVio
 
 /** Checks that each container has an allowed seccomp profile, either its own or one inherited from the pod. */
 export const requiredSeccompProfile: PodSecurityCheck = (subject) => {
-  const forbidden = seccompProfile(subject);
-  if (forbidden || subject.spec.securityContext?.seccompProfile) return forbidden;
+  const violation = seccompProfile(subject);
+  if (violation) return violation;
+  if (subject.spec.securityContext?.seccompProfile) return undefined;
+
   const unset = subject.containers.filter(({ securityContext }) => !securityContext?.seccompProfile);
   if (unset.length === 0) return undefined;
   return {

@@ -1,13 +1,18 @@
 /**
- * The roles and bindings of a new cluster, parsed from the table. Source:
+ * Parses the roles and bindings of a new cluster from the text in table.ts. Source:
  * plugin/pkg/auth/authorizer/rbac/bootstrappolicy.
  *
- * A role begins with a line for its name (`namespace/name` for a Role). In this line, `+aggregate-to-x` is a label that
- * adds it to another role, and `<aggregate-to-x` selects the roles that it aggregates. Each further line is a rule:
- * groups (`core` is the legacy one), resources, names in parentheses, verbs. `read` means get, list and watch; `write`
- * means create, delete, deletecollection, patch and update; lists are sorted.
- * A binding is a line with its name, `-> role` if the role has another name, and `= subjects`. Every ClusterRole
- * system:controller:x is bound to the service account x in kube-system.
+ * A role begins with a line for its name (`namespace/name` for a Role). Two kinds of marks can follow the name:
+ * - `+aggregate-to-x` is a label that adds this role to another one.
+ * - `<aggregate-to-x` selects the roles that this role aggregates.
+ *
+ * Each indented line after it is a rule, in the form `groups resources(names): verbs`. Its lists are sorted.
+ * - `core` is the legacy API group.
+ * - `read` means get, list and watch.
+ * - `write` means create, delete, deletecollection, patch and update.
+ *
+ * A binding is one line, `name -> role = subjects`. The `-> role` is left out if the role has the same name. In
+ * addition, every ClusterRole system:controller:x is bound to the service account x in kube-system.
  */
 
 import type { Release } from "../../releases/types.js";
@@ -59,43 +64,45 @@ function selectLines(table: string, { compiledVersion }: Release): string[] {
  */
 function parseHeading(
   title: string,
-  kinds: readonly [cluster: string, namespaced: string],
+  kinds: { readonly cluster: string; readonly namespaced: string },
   labels: Record<string, string> = {},
 ): RbacObject {
   const slash = title.indexOf("/");
+  const isNamespaced = slash >= 0;
   return {
-    kind: slash < 0 ? kinds[0] : kinds[1],
+    kind: isNamespaced ? kinds.namespaced : kinds.cluster,
     apiVersion: `${RBAC_GROUP}/v1`,
     metadata: {
       name: title.slice(slash + 1),
-      ...(slash < 0 ? {} : { namespace: title.slice(0, slash) }),
+      ...(isNamespaced ? { namespace: title.slice(0, slash) } : {}),
       labels: { "kubernetes.io/bootstrapping": "rbac-defaults", ...labels },
       annotations: { [AUTO_UPDATE]: "true" },
     },
   };
 }
 
+/** Parses the first line of a role. The result has no rules yet. */
+function parseRoleHeading(line: string): RbacObject {
+  const [title = "", ...marks] = line.split(" ");
+  const labelsMarkedWith = (mark: string): string[] =>
+    marks.filter((word) => word.startsWith(mark)).map((word) => AGGREGATION_LABEL_PREFIX + word.slice(1));
+
+  const labels = Object.fromEntries(labelsMarkedWith("+").map((label) => [label, "true"]));
+  const role = parseHeading(title, { cluster: "ClusterRole", namespaced: "Role" }, labels);
+  role.rules = [];
+  const selectors = labelsMarkedWith("<").map((label) => ({ matchLabels: { [label]: "true" } }));
+  if (selectors.length) role.aggregationRule = { clusterRoleSelectors: selectors };
+  return role;
+}
+
 function parseRoles(lines: readonly string[]): RbacObject[] {
-  const objects: RbacObject[] = [];
+  const roles: RbacObject[] = [];
   for (const line of lines) {
-    if (line.startsWith(" ")) {
-      objects.at(-1)?.rules?.push(parseRule(line.trim()));
-      continue;
-    }
-    const [title = "", ...marks] = line.split(" ");
-    const labelsMarkedWith = (mark: string): string[] =>
-      marks.filter((word) => word.startsWith(mark)).map((word) => AGGREGATION_LABEL_PREFIX + word.slice(1));
-    const role = parseHeading(
-      title,
-      ["ClusterRole", "Role"],
-      Object.fromEntries(labelsMarkedWith("+").map((label) => [label, "true"])),
-    );
-    role.rules = [];
-    const selectors = labelsMarkedWith("<").map((label) => ({ matchLabels: { [label]: "true" } }));
-    if (selectors.length) role.aggregationRule = { clusterRoleSelectors: selectors };
-    objects.push(role);
+    const isRule = line.startsWith(" ");
+    if (isRule) roles.at(-1)?.rules?.push(parseRule(line.trim()));
+    else roles.push(parseRoleHeading(line));
   }
-  return objects;
+  return roles;
 }
 
 /** Parses a rule such as `core configmaps(cluster-info): get update`, or `urls /healthz: get`. */
@@ -103,18 +110,15 @@ function parseRule(line: string): PolicyRule {
   // Split at a colon that is followed by a space, because resource names may contain colons too.
   const colon = line.lastIndexOf(": ");
   const space = line.indexOf(" ");
-  const verbs = expandAliases(VERB_ALIASES, line.slice(colon + 2), " ");
   const groups = line.slice(0, space);
-  if (groups === "urls") return { verbs, nonResourceURLs: line.slice(space + 1, colon).split(",") };
+  const targets = line.slice(space + 1, colon);
+  const verbs = expandAliases(VERB_ALIASES, line.slice(colon + ": ".length), " ");
+  if (groups === "urls") return { verbs, nonResourceURLs: targets.split(",") };
+
   const apiGroups = expandAliases(GROUP_ALIASES, groups, ",");
-  const openParen = line.indexOf("(");
-  if (openParen < 0) return { verbs, apiGroups, resources: line.slice(space + 1, colon).split(",") };
-  return {
-    verbs,
-    apiGroups,
-    resources: line.slice(space + 1, openParen).split(","),
-    resourceNames: line.slice(openParen + 1, colon - 1).split(","),
-  };
+  const [resources, names] = targets.split(/[()]/);
+  const rule = { verbs, apiGroups, resources: resources.split(",") };
+  return names === undefined ? rule : { ...rule, resourceNames: names.split(",") };
 }
 
 const expandAliases = (aliases: Readonly<Record<string, string[]>>, text: string, separator: string): string[] =>
@@ -132,7 +136,7 @@ const controllerBinding = (name: string): RbacObject =>
   ]);
 
 function buildBinding(title: string, role: string | undefined, subjects: Subject[]): RbacObject {
-  const object = parseHeading(title, ["ClusterRoleBinding", "RoleBinding"]);
+  const object = parseHeading(title, { cluster: "ClusterRoleBinding", namespaced: "RoleBinding" });
   if (subjects.length) object.subjects = subjects;
   object.roleRef = {
     apiGroup: RBAC_GROUP,
@@ -142,6 +146,7 @@ function buildBinding(title: string, role: string | undefined, subjects: Subject
   return object;
 }
 
+/** Parses `user NAME`, `group NAME` or `account NAMESPACE/NAME`. */
 function parseSubject(text: string): Subject {
   const [kind = "", name = ""] = text.split(" ");
   if (kind !== "account") return { kind: kind === "user" ? "User" : "Group", apiGroup: RBAC_GROUP, name };

@@ -48,6 +48,13 @@ const requestsOf = (object: CSIDriver): TokenRequest[] =>
   (object.spec?.tokenRequests ?? []).map((request: TokenRequest) => ({ ...request, audience: request.audience ?? "" }));
 const normalizedSpec = (object: CSIDriver): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
 
+function formatAudiences(driver: CSIDriver): string {
+  if (!driver.spec?.tokenRequests) return "<unset>";
+  return requestsOf(driver)
+    .map((request) => request.audience)
+    .join(",");
+}
+
 export const csiDriver: Kind<CSIDriver> = {
   ...builtInKind("storage.k8s.io/v1", "CSIDriver"),
   namespaced: false,
@@ -72,8 +79,10 @@ export const csiDriver: Kind<CSIDriver> = {
   validateUpdate: validateCSIDriverUpdate,
   warnings(object, old) {
     const requests = requestsOf(object);
-    if (requests.length === 0 || (object.spec?.serviceAccountTokenInSecrets ?? null) !== null) return [];
-    return old && semanticEqual(requests, requestsOf(old)) ? [] : [TOKEN_IN_SECRETS_WARNING];
+    const isTokenInSecretsSet = typeof object.spec?.serviceAccountTokenInSecrets === "boolean";
+    if (requests.length === 0 || isTokenInSecretsSet) return [];
+    const areRequestsUnchanged = old && semanticEqual(requests, requestsOf(old));
+    return areRequestsUnchanged ? [] : [TOKEN_IN_SECRETS_WARNING];
   },
   allowUnconditionalUpdate: false,
   returnDeletedObject: true,
@@ -81,11 +90,7 @@ export const csiDriver: Kind<CSIDriver> = {
     driver.spec?.attachRequired ?? true,
     driver.spec?.podInfoOnMount ?? false,
     driver.spec?.storageCapacity ?? false,
-    driver.spec?.tokenRequests
-      ? requestsOf(driver)
-          .map((request) => request.audience)
-          .join(",")
-      : "<unset>",
+    formatAudiences(driver),
     driver.spec?.requiresRepublish ?? false,
     (driver.spec?.volumeLifecycleModes ?? []).join(",") || "<none>",
   ]),

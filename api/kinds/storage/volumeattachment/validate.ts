@@ -37,18 +37,17 @@ function validateSource(source: VolumeAttachmentSource): FieldError[] {
 
 function validateError(error: VolumeError | undefined, field: string): FieldError[] {
   if (!error) return [];
-  const code = error.errorCode ?? undefined;
-  return [
+  const errors: FieldError[] = [];
+  if (byteLength(error.message ?? "") > MAX_MESSAGE_BYTES) {
     // Older Kubernetes versions enforce the same limit, but their error message names the limit for metadata.
-    ...(byteLength(error.message ?? "") > MAX_MESSAGE_BYTES
-      ? [
-          revisedBy("CorrectedValidationErrors", tooLong(`${field}.message`, MAX_METADATA_BYTES), () =>
-            tooLong(`${field}.message`, MAX_MESSAGE_BYTES),
-          ),
-        ]
-      : []),
-    ...(code !== undefined && code < 0 ? [invalid(`${field}.errorCode`, code, inclusiveRange(0, MAX_INT32))] : []),
-  ];
+    const olderError = tooLong(`${field}.message`, MAX_METADATA_BYTES);
+    errors.push(
+      revisedBy("CorrectedValidationErrors", olderError, () => tooLong(`${field}.message`, MAX_MESSAGE_BYTES)),
+    );
+  }
+  const code = error.errorCode ?? 0;
+  if (code < 0) errors.push(invalid(`${field}.errorCode`, code, inclusiveRange(0, MAX_INT32)));
+  return errors;
 }
 
 function validateStatus(status: Partial<VolumeAttachmentStatus>): FieldError[] {

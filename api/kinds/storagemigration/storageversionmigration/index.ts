@@ -21,6 +21,14 @@ const STATES: readonly string[] = ["Running", "Succeeded", "Failed"];
 export const hasMigrationState = ({ status }: StorageVersionMigration, state: MigrationState): boolean =>
   status?.conditions?.find(({ type }) => type === state)?.status === "True";
 
+/** Returns the type of the last state condition that is true. */
+function currentStateOf(migration: StorageVersionMigration): string {
+  const condition = migration.status?.conditions?.findLast(
+    ({ type, status }) => status === "True" && STATES.includes(type),
+  );
+  return condition?.type ?? "Unknown";
+}
+
 const resourceOf = ({ spec }: StorageVersionMigration): GroupResource => ({
   group: spec?.resource?.group ?? "",
   resource: spec?.resource?.resource ?? "",
@@ -99,11 +107,6 @@ export const storageVersionMigration: Kind<StorageVersionMigration> = {
       column("Resource", "string", "GroupResource to migrate"),
       column("Status", "string", "Status of the migration"),
     ],
-    (migration) => [
-      migration.metadata.name ?? "",
-      migratedResourceName(migration),
-      migration.status?.conditions?.findLast(({ type, status }) => status === "True" && STATES.includes(type))?.type ??
-        "Unknown",
-    ],
+    (migration) => [migration.metadata.name ?? "", migratedResourceName(migration), currentStateOf(migration)],
   ),
 };

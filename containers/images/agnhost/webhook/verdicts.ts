@@ -47,10 +47,11 @@ const verdictWithMessage = (allowed: boolean, message: string): AgnhostVerdict =
 });
 /** Denies a request because the webhook could not process it. */
 const denyWithError = (message: string): AgnhostVerdict => verdictWithMessage(false, message);
-const allowWithPatch = (text: string | undefined): AgnhostVerdict =>
-  text === undefined
-    ? { allowed: true }
-    : { allowed: true, patch: Buffer.from(text).toString("base64"), patchType: "JSONPatch" };
+const allowWithPatch = (text: string): AgnhostVerdict => ({
+  allowed: true,
+  patch: Buffer.from(text).toString("base64"),
+  patchType: "JSONPatch",
+});
 
 /** Formats a JSON patch operation with upstream's whitespace. */
 const patchOperation = (path: string, value: string, op = "add"): string =>
@@ -67,6 +68,7 @@ const isCoreResource = ({ resource: { group, version, resource } }: AdmissionReq
 /** Formats like Go's `%v`. */
 const formatResource = ({ group, version, resource }: GroupVersionResource): string =>
   `{${group} ${version} ${resource}}`;
+/** The pods resource, as `formatResource` prints it. */
 const PODS = "{ v1 pods}";
 const EMPTY_OBJECT_ERROR = "unexpected end of JSON input";
 
@@ -79,9 +81,8 @@ export const addLabel: AgnhostRule = ({ object }) => {
   const label = labels["added-label"];
   if (Object.keys(labels).length === 0) return allowWithPatch(FIRST_LABEL_PATCH);
   if (label === undefined) return allowWithPatch(patchOperation("/metadata/labels/added-label", '"yes"'));
-  return allowWithPatch(
-    label === "yes" ? undefined : patchOperation("/metadata/labels/added-label", '"yes"', "replace"),
-  );
+  if (label === "yes") return { allowed: true };
+  return allowWithPatch(patchOperation("/metadata/labels/added-label", '"yes"', "replace"));
 };
 
 /**
@@ -105,9 +106,8 @@ const validateByData =
 const mutateInStages: AgnhostRule = ({ object }) => {
   const data = object?.data ?? {};
   if (data["mutation-stage-1"] === "yes") return allowWithPatch(patchOperation("/data/mutation-stage-2", '"yes"'));
-  return allowWithPatch(
-    data["mutation-start"] === "yes" ? patchOperation("/data/mutation-stage-1", '"yes"') : undefined,
-  );
+  if (data["mutation-start"] === "yes") return allowWithPatch(patchOperation("/data/mutation-stage-1", '"yes"'));
+  return { allowed: true };
 };
 
 const forConfigMapsOnly =
@@ -144,12 +144,12 @@ export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
   if (!isCoreResource(request, "pods")) return denyWithError(`expect resource to be ${PODS}`);
   const label = request.object?.metadata?.labels?.["webhook-e2e-test"];
   if (label === "wait-forever") return "forever";
-  const violations = [
-    ...(label === "webhook-disallow" ? ["the pod contains unwanted label;"] : []),
-    ...containersOf(request.object).flatMap(({ name }) =>
-      name.includes("webhook-disallow") ? ["the pod contains unwanted container name;"] : [],
-    ),
-  ];
+
+  const violations: string[] = [];
+  if (label === "webhook-disallow") violations.push("the pod contains unwanted label;");
+  for (const { name } of containersOf(request.object)) {
+    if (name.includes("webhook-disallow")) violations.push("the pod contains unwanted container name;");
+  }
   return violations.length > 0 ? verdictWithMessage(false, violations.join(" ")) : { allowed: true };
 };
 
@@ -159,7 +159,7 @@ export const mutatePods: AgnhostRule = (request) => {
   const needsInitContainer =
     object?.metadata?.name === "webhook-to-be-mutated" &&
     !hasContainer(object, "initContainers", "webhook-added-init-container");
-  return allowWithPatch(needsInitContainer ? INIT_CONTAINER_PATCH : undefined);
+  return needsInitContainer ? allowWithPatch(INIT_CONTAINER_PATCH) : { allowed: true };
 };
 
 export const addSidecar =
@@ -176,9 +176,8 @@ export const addSidecar =
         },
       };
     if (!isCoreResource(request, "pods")) return undefined;
-    return allowWithPatch(
-      hasContainer(request.object, "containers", "webhook-added-sidecar") ? undefined : sidecarPatch(image),
-    );
+    if (hasContainer(request.object, "containers", "webhook-added-sidecar")) return { allowed: true };
+    return allowWithPatch(sidecarPatch(image));
   };
 
 export const admitAttach: AgnhostRule = (request) => {

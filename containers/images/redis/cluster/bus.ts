@@ -18,18 +18,22 @@ const BUS_PORT_OFFSET = 10_000;
 
 const isSlot = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= 0 && Number(value) < SLOTS;
 
+const isSlotRange = (range: unknown): boolean => Array.isArray(range) && range.length === 2 && range.every(isSlot);
+
+const isGossipedNode = (node: Partial<ClusterMessage["nodes"][number]> | null): boolean =>
+  typeof node?.id === "string" &&
+  typeof node.host === "string" &&
+  Array.isArray(node.slots) &&
+  node.slots.every(isSlotRange);
+
 /** Whether the value is a cluster bus message. */
 function isMessage(value: unknown): value is ClusterMessage {
   const { epoch, nodes } = (value ?? {}) as Partial<ClusterMessage>;
   if (!Number.isSafeInteger(epoch) || !Array.isArray(nodes) || nodes.length === 0) return false;
-  return nodes.every(
-    (node: Partial<ClusterMessage["nodes"][number]> | null) =>
-      typeof node?.id === "string" &&
-      typeof node.host === "string" &&
-      Array.isArray(node.slots) &&
-      node.slots.every((range: unknown) => Array.isArray(range) && range.length === 2 && range.every(isSlot)),
-  );
+  return nodes.every(isGossipedNode);
 }
+
+type SavedRedisCluster = NonNullable<ReturnType<typeof readNodesFile>>;
 
 export class ClusterBus implements PeerHandler {
   readonly view: ClusterView;
@@ -52,6 +56,7 @@ export class ClusterBus implements PeerHandler {
       busPort: Number(announceSetting("bus-port")) || this.port,
       hostname: announceSetting("hostname"),
     };
+
     const stored = this.loadNodesFile();
     const savedIdentity = stored?.nodes.find(({ isMe }) => isMe) ?? { id: newId(), epoch: 0, main: undefined };
     this.view = new ClusterView(
@@ -70,17 +75,23 @@ export class ClusterBus implements PeerHandler {
         ? `Node configuration loaded, I'm ${savedIdentity.id}`
         : `No cluster configuration found, I'm ${savedIdentity.id}`,
     );
+
     this.links = new PeerLinks(process, this);
     this.decisionTimer = new NextDecision(process, () => this.onChange());
-    for (const node of stored?.nodes ?? []) {
+    if (stored) this.restoreView(stored, savedIdentity.id);
+  }
+
+  /** Restores the peers, the slot assignments, the epoch and this node's last vote. */
+  private restoreView(stored: SavedRedisCluster, myId: string): void {
+    for (const node of stored.nodes) {
       // Each saved node counts as unreachable ("fail?") until it connects.
-      if (!node.isMe) this.view.add(node, process.now(), "fail?");
-      for (const [from, to] of node.slots)
+      if (!node.isMe) this.view.add(node, this.server.process.now(), "fail?");
+      for (const [from, to] of node.slots) {
         for (let slot = from; slot <= to; slot++) this.view.slots.assign(slot, node.id);
+      }
     }
-    if (!stored) return;
     this.view.epoch = stored.epoch;
-    this.view.updateNode(savedIdentity.id, { vote: { epoch: stored.lastVote, id: "" } });
+    this.view.updateNode(myId, { vote: { epoch: stored.lastVote, id: "" } });
   }
 
   private get port(): number {
@@ -92,7 +103,7 @@ export class ClusterBus implements PeerHandler {
     return this.server.config.get("cluster-config-file");
   }
 
-  private loadNodesFile(): ReturnType<typeof readNodesFile> {
+  private loadNodesFile(): SavedRedisCluster | undefined {
     const { files } = this.server.process;
     const text =
       files.kind(this.nodesFilePath) === "file" ? Buffer.from(files.read(this.nodesFilePath)).toString() : "";
@@ -129,6 +140,7 @@ export class ClusterBus implements PeerHandler {
     return { ...this.view.gossip(), offset: this.server.stream.offset, to };
   }
 
+  /** Returns the ID of the sender, which is the message's first node, or undefined to reject the message. */
   onMessage(message: unknown): string | undefined {
     const now = this.server.process.now();
     if (!isMessage(message) || !this.view.accepts(message, now)) return undefined;
@@ -152,20 +164,27 @@ export class ClusterBus implements PeerHandler {
     view.updateNode(view.me.id, { offset: stream.offset });
     view.evaluate(process.now());
     this.replicateFrom(view.master);
-    for (const { id, host, busPort, isLinked } of view.peers) if (!isLinked) links.dial(host, busPort, id);
-    const message = view.gossip();
-    // Ignore the slots of other nodes when deciding whether to broadcast, because each master announces its own
-    // changes. The message itself still has all slots, for nodes that rejoin.
-    const text = JSON.stringify({
-      ...message,
-      nodes: message.nodes.map((node, i) => (i === 0 ? node : { ...node, slots: undefined })),
-    });
-    if (text !== this.lastBroadcast) {
-      this.lastBroadcast = text;
-      links.broadcast();
+
+    for (const { id, host, busPort, isLinked } of view.peers) {
+      if (!isLinked) links.dial(host, busPort, id);
     }
+    this.broadcastIfChanged();
     this.save();
     this.decisionTimer.schedule(view.nextDeadline());
+  }
+
+  private broadcastIfChanged(): void {
+    const message = this.view.gossip();
+    // Ignore the slots of other nodes when deciding whether to broadcast, because each master announces its own
+    // changes. The message itself still has all slots, for nodes that rejoin.
+    const [me, ...otherNodes] = message.nodes;
+    const text = JSON.stringify({
+      ...message,
+      nodes: [me, ...otherNodes.map((node) => ({ ...node, slots: undefined }))],
+    });
+    if (text === this.lastBroadcast) return;
+    this.lastBroadcast = text;
+    this.links.broadcast();
   }
 
   private save(): void {
@@ -186,7 +205,8 @@ export class ClusterBus implements PeerHandler {
   private replicateFrom(master: RedisNodeInfo | undefined): void {
     const { link, stream } = this.server;
     if (master?.host === link.master?.host && master?.port === link.master?.port) return;
-    if (master && !link.master) stream.hasBacklog = true;
+    const becomesReplica = master && !link.master;
+    if (becomesReplica) stream.hasBacklog = true;
     link.setMaster(master && { host: master.host, port: master.port });
     if (!master) stream.rotateId();
   }

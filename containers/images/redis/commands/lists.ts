@@ -25,13 +25,15 @@ function parseListEnd(word: string): ListEnd {
 
 function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly string[]): number {
   const list = db.list(key) ?? db.createCollection<string[]>(key, []);
-  // If there are too many values to spread into `unshift`, a left push appends to the reversed list instead.
-  const isTooManyToSpread = values.length > MAX_SPREAD_ARGUMENTS;
-  if (end === "LEFT" && !isTooManyToSpread) list.unshift(...values.toReversed());
-  else {
-    if (end === "LEFT") list.reverse();
+  if (end === "RIGHT") {
     for (const value of values) list.push(value);
-    if (end === "LEFT") list.reverse();
+  } else if (values.length <= MAX_SPREAD_ARGUMENTS) {
+    list.unshift(...values.toReversed());
+  } else {
+    // There are too many values to spread into `unshift`, so append them to the reversed list instead.
+    list.reverse();
+    for (const value of values) list.push(value);
+    list.reverse();
   }
   db.recordChange(key, estimateBytes(values));
   return list.length;
@@ -46,7 +48,7 @@ function pop(db: RedisKeyspace, key: string, end: ListEnd): string | null {
 }
 
 const pushCommand =
-  (end: ListEnd, requiresExisting = false): RedisHandler =>
+  (end: ListEnd, { requiresExisting = false } = {}): RedisHandler =>
   ({ db }, key, ...values) =>
     requiresExisting && !db.list(key) ? 0 : push(db, key, end, values);
 
@@ -77,9 +79,9 @@ const blockingPop =
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
     return server.blockedClients.block(session, seconds * 1000, () => {
       const key = args.find((candidate) => db.list(candidate));
-      return key === undefined
-        ? undefined
-        : [key, server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply];
+      if (key === undefined) return undefined;
+      const value = server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply;
+      return [key, value];
     });
   };
 
@@ -91,6 +93,7 @@ function remove({ db }: RedisCall, key: string, count: string, value: string): n
   const list = db.list(key) ?? [];
   const signedCount = parseInteger(count);
   let removalsLeft = Math.abs(signedCount) || list.length;
+
   if (signedCount < 0) list.reverse();
   const kept: string[] = [];
   for (const element of list) {
@@ -98,6 +101,7 @@ function remove({ db }: RedisCall, key: string, count: string, value: string): n
     else kept.push(element);
   }
   const removed = list.length - kept.length;
+
   list.length = 0;
   for (const element of kept) list.push(element);
   if (signedCount < 0) list.reverse();
@@ -105,14 +109,16 @@ function remove({ db }: RedisCall, key: string, count: string, value: string): n
   return removed;
 }
 
+/** Implements LINSERT. Returns the new length, 0 if the list does not exist, or -1 if it lacks `pivot`. */
 function insert({ db }: RedisCall, key: string, side: string, pivot: string, value: string): number {
-  const offset = ["BEFORE", "AFTER"].indexOf(side.toUpperCase());
-  if (offset < 0) throw syntaxError();
+  const place = side.toUpperCase();
+  if (place !== "BEFORE" && place !== "AFTER") throw syntaxError();
   const list = db.list(key);
-  const position = list?.indexOf(pivot) ?? -1;
   if (!list) return 0;
-  if (position < 0) return -1;
-  list.splice(position + offset, 0, value);
+  const pivotIndex = list.indexOf(pivot);
+  if (pivotIndex < 0) return -1;
+
+  list.splice(place === "AFTER" ? pivotIndex + 1 : pivotIndex, 0, value);
   db.recordChange(key, estimateBytes([value]));
   return list.length;
 }
@@ -134,12 +140,13 @@ export const LISTS: CommandGroup = {
       move(call, from, to, parseListEnd(fromEnd), parseListEnd(toEnd)),
     "LPOP key ...": popCommand("LEFT"),
     "LPUSH key element ...": pushCommand("LEFT"),
-    "LPUSHX key element ...": pushCommand("LEFT", true),
+    "LPUSHX key element ...": pushCommand("LEFT", { requiresExisting: true }),
     "LREM key count element": remove,
     "LSET key index element": ({ db }, key, index, element) => {
       const list = db.list(key);
       if (!list) throw new RedisError("ERR no such key");
-      const position = parseInteger(index) < 0 ? parseInteger(index) + list.length : parseInteger(index);
+      const signedIndex = parseInteger(index);
+      const position = signedIndex < 0 ? signedIndex + list.length : signedIndex;
       const old = list[position];
       if (old === undefined) throw new RedisError("ERR index out of range");
       list[position] = element;
@@ -150,13 +157,14 @@ export const LISTS: CommandGroup = {
       const list = db.list(key);
       if (!list) return OK;
       const [from, to] = toSliceRange(list.length, start, stop);
-      const removed = [...list.splice(Math.max(from, to)), ...list.splice(0, from)];
-      db.recordChange(key, -estimateBytes(removed));
+      const removedTail = list.splice(Math.max(from, to));
+      const removedHead = list.splice(0, from);
+      db.recordChange(key, -(estimateBytes(removedTail) + estimateBytes(removedHead)));
       return OK;
     },
     "RPOP key ...": popCommand("RIGHT"),
     "RPOPLPUSH source destination": (call, from, to) => move(call, from, to, "RIGHT", "LEFT"),
     "RPUSH key element ...": pushCommand("RIGHT"),
-    "RPUSHX key element ...": pushCommand("RIGHT", true),
+    "RPUSHX key element ...": pushCommand("RIGHT", { requiresExisting: true }),
   },
 };

@@ -33,13 +33,9 @@ async function send(
       const entry = db.find(key);
       if (!entry) continue;
       if (server.cluster) await client.request(["ASKING"]);
-      const reply = await client.request([
-        "RESTORE",
-        key,
-        "0",
-        write([new Map([[key, entry]])], NO_AUX_FIELDS),
-        ...(target.isReplacing ? ["REPLACE"] : []),
-      ]);
+      // The TTL argument is 0, because the payload already has the expiry time.
+      const payload = write([new Map([[key, entry]])], NO_AUX_FIELDS);
+      const reply = await client.request(["RESTORE", key, "0", payload, ...(target.isReplacing ? ["REPLACE"] : [])]);
       if (reply instanceof RedisError)
         return new RedisError(`ERR Target instance replied with error: ${reply.message}`);
     }
@@ -58,6 +54,7 @@ async function sendInChild(
   keys: readonly string[],
   target: MigrationTarget,
 ): Promise<RedisError | undefined> {
+  // This error remains the result if the connection fails.
   let error: RedisError | undefined = new RedisError("IOERR error or timeout connecting to the client");
   const child = call.server.process.run({
     args: ["redis-migrate"],
@@ -74,19 +71,25 @@ async function sendInChild(
   return error;
 }
 
-export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promise<RedisReply> {
-  const [host, port, key, db, , ...words] = args;
+/** Separates MIGRATE's options from its keys, which are either the `key` argument or all words after KEYS. */
+function splitOptionsAndKeys(
+  key: string,
+  words: readonly string[],
+): { optionWords: readonly string[]; requestedKeys: readonly string[] } {
   const keysIndex = words.findIndex((word) => /^keys$/i.test(word));
-  if (keysIndex >= 0 && key !== "")
+  if (keysIndex < 0) return { optionWords: words, requestedKeys: [key] };
+  if (key !== "")
     throw new RedisError("ERR When using MIGRATE KEYS option, the key argument must be set to the empty string");
-  const options = parseCommandOptions(keysIndex < 0 ? words : words.slice(0, keysIndex), {
-    COPY: 0,
-    REPLACE: 0,
-    AUTH: 1,
-    AUTH2: 2,
-  });
-  const keys = (keysIndex < 0 ? [key] : words.slice(keysIndex + 1)).filter((name) => call.db.find(name));
+  return { optionWords: words.slice(0, keysIndex), requestedKeys: words.slice(keysIndex + 1) };
+}
+
+export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promise<RedisReply> {
+  const [host, port, key, db, _timeout, ...words] = args;
+  const { optionWords, requestedKeys } = splitOptionsAndKeys(key, words);
+  const options = parseCommandOptions(optionWords, { COPY: 0, REPLACE: 0, AUTH: 1, AUTH2: 2 });
+  const keys = requestedKeys.filter((name) => call.db.find(name));
   if (keys.length === 0) return new StatusReply("NOKEY");
+
   const [user, password] = options.get("AUTH2") ?? [undefined, options.get("AUTH")?.[0]];
   const credentials = { ...(user === undefined ? {} : { user }), ...(password === undefined ? {} : { password }) };
   const target = {
@@ -105,9 +108,8 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
   });
 }
 
-export function restore({ db }: RedisCall, key: string, ttl: string, value: string, ...words: string[]): RedisReply {
-  const options = parseCommandOptions(words, { REPLACE: 0, ABSTTL: 0 });
-  if (db.find(key) && !options.has("REPLACE")) throw new RedisError("BUSYKEY Target key name already exists.");
+/** Parses the payload of RESTORE, which is an RDB file with exactly one key. */
+function parsePayload(value: string): RdbRecord {
   const records: RdbRecord[] = [];
   try {
     parseRdb(value, (record) => records.push(record));
@@ -115,8 +117,16 @@ export function restore({ db }: RedisCall, key: string, ttl: string, value: stri
     if (!(error instanceof RdbError)) throw error;
   }
   if (records.length !== 1) throw new RedisError("ERR DUMP payload version or checksum are wrong");
-  const [{ data, until }] = records;
+  return records[0];
+}
+
+export function restore({ db }: RedisCall, key: string, ttl: string, value: string, ...words: string[]): RedisReply {
+  const options = parseCommandOptions(words, { REPLACE: 0, ABSTTL: 0 });
+  if (db.find(key) && !options.has("REPLACE")) throw new RedisError("BUSYKEY Target key name already exists.");
+
+  const { data, until: expiryInPayload } = parsePayload(value);
   const time = parseInteger(ttl);
-  db.put(key, data, time === 0 ? until : time + (options.has("ABSTTL") ? 0 : db.now()));
+  if (time === 0) db.put(key, data, expiryInPayload);
+  else db.put(key, data, options.has("ABSTTL") ? time : db.now() + time);
   return OK;
 }

@@ -2,6 +2,11 @@ import { type CommandGroup, parseInteger, type RedisCall, type RedisHandler, sca
 import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { RedisError } from "../protocol.js";
 
+/** Limits the reply to SRANDMEMBER with a negative count. */
+const MAX_RANDOM_MEMBERS = 1_000_000;
+/** The cursor that tells a client that a scan is complete. */
+const FINAL_CURSOR = "0";
+
 function add(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const set = db.set(key) ?? db.createCollection(key, new Set<string>());
   const before = set.size;
@@ -15,7 +20,11 @@ function add(db: RedisKeyspace, key: string, members: readonly string[]): number
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const set = db.set(key);
-  const removed = members.filter((member) => set?.delete(member));
+  const removed: string[] = [];
+  for (const member of members) {
+    const wasMember = set?.delete(member);
+    if (wasMember) removed.push(member);
+  }
   if (removed.length > 0) db.recordChange(key, -estimateBytes(removed));
   return removed.length;
 }
@@ -27,6 +36,7 @@ function randomMembers(set: ReadonlySet<string>, count: number): string[] {
   while (chosen.length < count && members.length > 0) {
     const index = Math.floor(Math.random() * members.length);
     chosen.push(members[index]);
+    // Remove the chosen member by moving the last one into its place.
     members[index] = members[members.length - 1];
     members.pop();
   }
@@ -81,13 +91,13 @@ export const SETS: CommandGroup = {
       const set = db.set(key) ?? new Set<string>();
       if (args.length === 0) return randomMembers(set, 1)[0] ?? null;
       const count = parseInteger(args[0]);
+      if (count >= 0) return randomMembers(set, count);
+      if (set.size === 0) return [];
       // A negative count allows the same member to be returned more than once.
-      return count >= 0
-        ? randomMembers(set, count)
-        : Array.from({ length: set.size > 0 ? Math.min(-count, 1_000_000) : 0 }, () => randomMembers(set, 1)[0]);
+      return Array.from({ length: Math.min(-count, MAX_RANDOM_MEMBERS) }, () => randomMembers(set, 1)[0]);
     },
     "SSCAN key cursor ...": ({ db }, key, cursor, ...args) => [
-      "0",
+      FINAL_CURSOR,
       [...(db.set(key) ?? [])].filter(scanFilter(cursor, args)),
     ],
     "SUNION key ...": combineCommand(union),

@@ -26,9 +26,11 @@ function expiryOf(
   const given = (Object.keys(MS_PER_UNIT) as ExpiryUnit[]).filter((unit) => options.has(unit));
   if (given.length === 0) return undefined;
   if (given.length > 1 || options.has("KEEPTTL") || options.has("PERSIST")) throw syntaxError();
+
   const [unit] = given;
   const count = parseInteger(options.get(unit)?.[0] ?? "");
-  const expiresAt = count * MS_PER_UNIT[unit] + (unit.endsWith("AT") ? 0 : db.now());
+  const isAbsolute = unit.endsWith("AT");
+  const expiresAt = count * MS_PER_UNIT[unit] + (isAbsolute ? 0 : db.now());
   if (count <= 0 || !Number.isSafeInteger(expiresAt))
     throw new RedisError(`ERR invalid expire time in '${command}' command`);
   return expiresAt;
@@ -40,23 +42,30 @@ function put(call: RedisCall, key: string, value: string, expiresAt?: number): v
   if (expiresAt !== undefined) call.propagateAs = ["SET", key, value, "PXAT", String(expiresAt)];
 }
 
+function putKeepingExpiry(db: RedisKeyspace, key: string, value: string): void {
+  db.put(key, value, db.find(key)?.until);
+}
+
+/** Implements SET. NX requires that the key is missing, XX requires that it exists, and GET returns the old value. */
 function set(call: RedisCall, key: string, value: string, ...args: string[]): RedisReply {
   const { db } = call;
   const options = parseCommandOptions(args, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
   if (options.has("NX") && options.has("XX")) throw syntaxError();
   const expiresAt = expiryOf(db, options, "set");
-  const old = options.has("GET") ? (db.text(key) ?? null) : undefined;
+  const old = options.has("GET") ? (db.text(key) ?? null) : null;
+
   const exists = db.find(key) !== undefined;
   const isConditionUnmet = (options.has("NX") && exists) || (options.has("XX") && !exists);
-  if (isConditionUnmet) return old ?? null;
+  if (isConditionUnmet) return old;
+
   put(call, key, value, options.has("KEEPTTL") ? db.find(key)?.until : expiresAt);
-  return old === undefined ? OK : old;
+  return options.has("GET") ? old : OK;
 }
 
 function incrementBy(db: RedisKeyspace, key: string, by: number): RedisReply {
   const sum = parseInteger(db.text(key) ?? "0") + by;
   if (!Number.isSafeInteger(sum)) throw new RedisError("ERR increment or decrement would overflow");
-  db.put(key, String(sum), db.find(key)?.until);
+  putKeepingExpiry(db, key, String(sum));
   return sum;
 }
 
@@ -84,7 +93,7 @@ export const STRINGS: CommandGroup = {
   writes: {
     "APPEND key value": ({ db }, key, value) => {
       const text = (db.text(key) ?? "") + value;
-      db.put(key, text, db.find(key)?.until);
+      putKeepingExpiry(db, key, text);
       return text.length;
     },
     "DECR key": ({ db }, key) => incrementBy(db, key, -1),
@@ -112,7 +121,7 @@ export const STRINGS: CommandGroup = {
     "INCRBY key increment": ({ db }, key, by) => incrementBy(db, key, parseInteger(by)),
     "INCRBYFLOAT key increment": ({ db }, key, by) => {
       const sum = formatFloat(parseDouble(db.text(key) ?? "0") + parseDouble(by));
-      db.put(key, sum, db.find(key)?.until);
+      putKeepingExpiry(db, key, sum);
       return sum;
     },
     "MSET key value ...": ({ db }, ...args) => {
@@ -142,7 +151,7 @@ export const STRINGS: CommandGroup = {
       if (value === "") return text.length;
       const padded = text.padEnd(start, "\0");
       const changed = padded.slice(0, start) + value + padded.slice(start + value.length);
-      db.put(key, changed, db.find(key)?.until);
+      putKeepingExpiry(db, key, changed);
       return changed.length;
     },
   },

@@ -48,6 +48,10 @@ const OFFSET = {
 };
 const CHECKSUM_BYTES = 8;
 const SPACE = 32;
+/** In GNU's format for large numbers, a field starts with this byte and ends with the number in binary. */
+const BINARY_NUMBER_MARKER = 0x80;
+/** The size of the largest integer that `Buffer.readUIntBE` supports. */
+const BINARY_NUMBER_BYTES = 6;
 
 const padding = (size: number): number => (BLOCK - (size % BLOCK)) % BLOCK;
 export const paddingBytes = (size: number): Uint8Array => new Uint8Array(padding(size));
@@ -55,17 +59,21 @@ export const paddingBytes = (size: number): Uint8Array => new Uint8Array(padding
 /** Computes a header's checksum, counting the checksum field itself as spaces. */
 function computeChecksum(header: Buffer): number {
   let sum = CHECKSUM_BYTES * SPACE;
-  for (let i = 0; i < BLOCK; i++) if (i < OFFSET.checksum || i >= OFFSET.checksum + CHECKSUM_BYTES) sum += header[i];
+  for (let i = 0; i < BLOCK; i++) {
+    const isInChecksumField = i >= OFFSET.checksum && i < OFFSET.checksum + CHECKSUM_BYTES;
+    if (!isInChecksumField) sum += header[i];
+  }
   return sum;
 }
 
-/** Writes a number in NUL-terminated octal, if it fits the field. */
+/** Writes a number into a field of `length` bytes: in NUL-terminated octal if that fits, and otherwise in binary. */
 function writeNumber(header: Buffer, offset: number, length: number, value: number): void {
-  if (value < 8 ** (length - 1)) header.write(`${value.toString(8).padStart(length - 1, "0")}\0`, offset, "latin1");
-  else {
-    // GNU's format for large numbers: a first byte of 0x80, then binary
-    header[offset] = 0x80;
-    header.writeUIntBE(value, offset + length - 6, 6);
+  const octalDigits = length - 1;
+  if (value < 8 ** octalDigits) {
+    header.write(`${value.toString(8).padStart(octalDigits, "0")}\0`, offset, "latin1");
+  } else {
+    header[offset] = BINARY_NUMBER_MARKER;
+    header.writeUIntBE(value, offset + length - BINARY_NUMBER_BYTES, BINARY_NUMBER_BYTES);
   }
 }
 
@@ -88,6 +96,7 @@ function encodeHeaderBlock(member: Omit<Member, "kind">, flag: string): Buffer {
 
 /**
  * Encodes a name that is too long for its header field as an extra member, in GNU's widely supported LongLink format.
+ * The flag is `L` for a member's name, and `K` for a link's target.
  */
 function longNameBlocks(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   const bytes = Buffer.from(`${text}\0`);
@@ -113,20 +122,23 @@ export interface MemberHeader extends Omit<Member, "kind"> {
 }
 
 const readString = (header: Buffer, offset: number, length: number): string => {
-  const end = header.indexOf(0, offset);
-  return header.toString("utf8", offset, end < 0 || end > offset + length ? offset + length : end);
+  const fieldEnd = offset + length;
+  const nulIndex = header.indexOf(0, offset);
+  return header.toString("utf8", offset, nulIndex < 0 ? fieldEnd : Math.min(nulIndex, fieldEnd));
 };
 
 function readNumber(header: Buffer, offset: number, length: number): number {
-  if (header[offset] & 0x80) return header.readUIntBE(offset + length - 6, 6);
+  if (header[offset] & BINARY_NUMBER_MARKER)
+    return header.readUIntBE(offset + length - BINARY_NUMBER_BYTES, BINARY_NUMBER_BYTES);
   return Number.parseInt(readString(header, offset, length).trim() || "0", 8);
 }
 
 /** Parses a tar header. Returns undefined if the block is invalid. */
 export function readHeader(header: Buffer): MemberHeader | undefined {
   if (readNumber(header, OFFSET.checksum, CHECKSUM_BYTES) !== computeChecksum(header)) return undefined;
-  const prefix =
-    header.toString("latin1", OFFSET.magic, OFFSET.version) === "ustar\0" ? readString(header, OFFSET.prefix, 155) : "";
+
+  const isPosixFormat = header.toString("latin1", OFFSET.magic, OFFSET.version) === "ustar\0";
+  const prefix = isPosixFormat ? readString(header, OFFSET.prefix, 155) : "";
   const name = readString(header, 0, MAX_NAME_LENGTH);
   return {
     name: prefix ? `${prefix}/${name}` : name,

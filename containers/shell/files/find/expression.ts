@@ -19,6 +19,7 @@ export interface FindWalk {
   shouldQuit: boolean;
   /** Set by `-xdev`: the walk does not enter other mounts. */
   isOneDevice: boolean;
+  /** The exit code of `find`. */
   code: number;
   /** Callbacks to run after the last file. They flush the batches of `-exec … +`. */
   readonly finalizers: (() => Promise<void>)[];
@@ -29,8 +30,10 @@ export type FindPredicate = (file: FindEntry) => boolean | Promise<boolean>;
 /** The maximum number of paths in one command line of `-exec … +`. */
 const MAX_PATHS = 5000;
 
+/** Runs a command and returns its exit code. If it cannot be started, prints the error and returns 127. */
 async function runCommand(process: Process, args: readonly string[]): Promise<number> {
-  return (await tryOrReport(process, args[0], () => process.until(process.run({ args }).exited))) ?? 127;
+  const exitCode = await tryOrReport(process, args[0], () => process.until(process.run({ args }).exited));
+  return exitCode ?? 127;
 }
 
 class FindParser {
@@ -46,8 +49,11 @@ class FindParser {
   parse(): FindPredicate {
     const predicate = this.words.length > 0 ? this.parseOr() : () => true;
     if (this.words.length > 0) throw new UsageError(`unrecognized: ${this.words[0]}`);
+    if (this.hasAction) return predicate;
+
     // An expression without an action implies `-print`.
-    return this.hasAction ? predicate : async (file) => (await predicate(file)) && this.printAction("\n")(file);
+    const print = this.printAction("\n");
+    return async (file) => (await predicate(file)) && print(file);
   }
 
   private printAction(end: string): FindPredicate {
@@ -57,6 +63,7 @@ class FindParser {
     };
   }
 
+  /** Consumes the next word if it is one of `words`. */
   private accept(...words: string[]): boolean {
     if (!words.includes(this.words[0])) return false;
     this.words.shift();
@@ -163,7 +170,9 @@ class FindParser {
       walk.isDepthFirst = true;
       return this.deleteAction();
     }
-    return word.startsWith("-print") ? this.printAction(word === "-print" ? "\n" : "\0") : this.parseExec();
+    if (word === "-print") return this.printAction("\n");
+    if (word === "-print0") return this.printAction("\0");
+    return this.parseExec();
   }
 
   private deleteAction(): FindPredicate {
@@ -182,23 +191,31 @@ class FindParser {
 
   /** Parses `-exec … ;`, which runs once per file, or `-exec … {} +`, which runs once per batch of files. */
   private parseExec(): FindPredicate {
-    const { process, walk } = this;
     const end = this.words.findIndex((word, i) => word === ";" || (word === "+" && this.words[i - 1] === "{}"));
     if (end < 1) throw new UsageError("missing argument to '-exec'");
     const args = this.words.slice(0, end);
     const isBatched = this.words[end] === "+";
     this.words.splice(0, end + 1);
-    if (!isBatched)
-      return async ({ path }) =>
-        (await runCommand(
-          process,
-          args.map((word) => word.replaceAll("{}", () => path)),
-        )) === 0;
+    return isBatched ? this.batchedExecAction(args) : this.execAction(args);
+  }
+
+  private execAction(args: readonly string[]): FindPredicate {
+    return async ({ path }) => {
+      const command = args.map((word) => word.replaceAll("{}", () => path));
+      return (await runCommand(this.process, command)) === 0;
+    };
+  }
+
+  /** `args` ends in `{}`, which each batch of paths replaces. */
+  private batchedExecAction(args: readonly string[]): FindPredicate {
+    const { process, walk } = this;
     let paths: string[] = [];
     const flush = async (): Promise<void> => {
       const batch = paths;
       paths = [];
-      if (batch.length > 0 && (await runCommand(process, [...args.slice(0, -1), ...batch])) !== 0) walk.code = 1;
+      if (batch.length === 0) return;
+      const exitCode = await runCommand(process, [...args.slice(0, -1), ...batch]);
+      if (exitCode !== 0) walk.code = 1;
     };
     walk.finalizers.push(flush);
     return async ({ path }) => {

@@ -30,6 +30,8 @@ function parseComparison(text: string, option: string): (value: number) => boole
   };
 }
 
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
 const BYTES_PER_UNIT: Readonly<Record<string, number>> = {
   "": 512,
   b: 512,
@@ -62,10 +64,11 @@ function permissionsTest(text: string): FindTest {
   return ({ stat }) => (stat.mode & 0o7777) === mode;
 }
 
+/** Compiles a test from the text of its argument. */
 type TestCompiler = (text: string, process: Process) => FindTest;
 
 const patternTest =
-  (textOf: (path: string) => string, ignoreCase: boolean): TestCompiler =>
+  (textOf: (path: string) => string, { ignoreCase = false } = {}): TestCompiler =>
   (text) => {
     const matches = wildcard(text, { ignoreCase });
     return ({ path }) => matches(textOf(path));
@@ -80,10 +83,10 @@ const wholePath = (path: string): string => path;
 
 /** Tests that take an argument. */
 const TESTS_WITH_ARGUMENT: Readonly<Record<string, TestCompiler>> = {
-  name: patternTest(baseName, false),
-  iname: patternTest(baseName, true),
-  path: patternTest(wholePath, false),
-  ipath: patternTest(wholePath, true),
+  name: patternTest(baseName),
+  iname: patternTest(baseName, { ignoreCase: true }),
+  path: patternTest(wholePath),
+  ipath: patternTest(wholePath, { ignoreCase: true }),
   type: (text) => {
     const letters = text.split(",");
     const invalid = letters.find((letter) => !/^[bcdflps]$/.test(letter));
@@ -93,8 +96,8 @@ const TESTS_WITH_ARGUMENT: Readonly<Record<string, TestCompiler>> = {
   },
   size: sizeTest,
   perm: permissionsTest,
-  mtime: numericTest("-mtime", ({ modified }, process) => Math.floor((process.now() - modified) / 86_400_000)),
-  mmin: numericTest("-mmin", ({ modified }, process) => Math.floor((process.now() - modified) / 60_000)),
+  mtime: numericTest("-mtime", ({ modified }, process) => Math.floor((process.now() - modified) / DAY_MS)),
+  mmin: numericTest("-mmin", ({ modified }, process) => Math.floor((process.now() - modified) / MINUTE_MS)),
   links: numericTest("-links", ({ links }) => links),
   inum: numericTest("-inum", ({ inode }) => inode),
   newer: (text, { files }) => {

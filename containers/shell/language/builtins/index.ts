@@ -31,14 +31,17 @@ const echo: ShellBuiltin = async ({ process, dialect }, args) => {
   return 0;
 };
 const testBuiltin: ShellBuiltin = (shell, args) => {
-  const result = test(shell.process, args, shell.dialect, shell.isBash ? (name) => isSet(shell, name) : undefined);
-  if (typeof result === "number") return result;
-  return shell.printAppletError(result.words).then(() => 2);
+  const isVariableSet = shell.isBash ? (name: string): boolean => isSet(shell, name) : undefined;
+  const statusOrError = test(shell.process, args, shell.dialect, isVariableSet);
+  if (typeof statusOrError === "number") return statusOrError;
+  return shell.printAppletError(statusOrError.words).then(() => 2);
 };
 const printfBuiltin: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-v" && shell.isBash) {
-    const { bytes } = formatPrintf(args[3] ?? "", args.slice(4), "bash", shell.process);
-    setElement(shell, args[2], decode(bytes));
+    // `printf -v NAME FORMAT …` assigns the result to a variable.
+    const [variableName, format = "", ...values] = args.slice(2);
+    const { bytes } = formatPrintf(format, values, "bash", shell.process);
+    setElement(shell, variableName, decode(bytes));
     return 0;
   }
   return printf(shell.process, args, (words) => shell.printAppletError(words), shell.dialect);

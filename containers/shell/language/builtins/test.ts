@@ -3,7 +3,7 @@ import { parseBinaryOperators } from "../../precedence.js";
 import type { Dialect, PerDialect } from "../dialect.js";
 import { COMPARISONS, NUMBER_COMPARISONS, TESTS } from "../tests.js";
 
-/** An invalid `test` expression. */
+/** An invalid `test` expression. It has the messages of dash, ash and bash, in that order. */
 class TestSyntaxError extends Error {
   constructor(readonly words: PerDialect<string>) {
     super("misuse");
@@ -41,36 +41,53 @@ class TestEvaluator {
 
   evaluate(): boolean {
     const result = this.parseOr();
-    const [next] = this.words.slice(this.position);
-    if (next === undefined) return result;
+    const next = this.words.at(this.position);
+    if (next !== undefined) throw this.extraWordError(next);
+    return result;
+  }
+
+  /** Creates the error for a word that follows a complete expression. */
+  private extraWordError(next: string): TestSyntaxError {
     const { length } = this.words;
     let bashMessage: string;
     if (length === 2) bashMessage = `${this.words[0]}: unary operator expected`;
     else if (length === 3) bashMessage = `${this.words[1]}: binary operator expected`;
     else bashMessage = "too many arguments";
-    throw new TestSyntaxError([
+    return new TestSyntaxError([
       `${this.words[this.position - 1] ?? next}: unexpected operator`,
       `${next}: unknown operand`,
       bashMessage,
     ]);
   }
 
+  /** Consumes and returns the next word if it is one of `expected`. */
+  private accept(expected: readonly string[]): string | undefined {
+    const word = this.words[this.position];
+    if (!expected.includes(word)) return undefined;
+    this.position++;
+    return word;
+  }
+
   private parseOr(): boolean {
     return parseBinaryOperators([["-o"], ["-a"]], {
-      acceptOperator: (operators) =>
-        operators.includes(this.words[this.position]) ? this.words[this.position++] : undefined,
+      acceptOperator: (operators) => this.accept(operators),
       parseOperand: () => this.parseNegation(),
       createNode: (operator, left, right) => (operator === "-o" ? left || right : left && right),
     });
   }
 
-  private parseNegation(): boolean {
-    let isNegated = false;
-    while (
+  /** A `!` is an ordinary string if it is the last word or the left side of a comparison. */
+  private isAtNegation(): boolean {
+    return (
       this.words[this.position] === "!" &&
       this.position + 1 < this.words.length &&
       !this.isBinaryOperator(this.words[this.position + 1])
-    ) {
+    );
+  }
+
+  private parseNegation(): boolean {
+    let isNegated = false;
+    while (this.isAtNegation()) {
       this.position++;
       isNegated = !isNegated;
     }
@@ -93,7 +110,7 @@ class TestEvaluator {
     if (word === "(" && nextWord !== undefined) {
       this.position++;
       const result = this.parseOr();
-      if (words[this.position++] !== ")")
+      if (!this.accept([")"]))
         throw new TestSyntaxError(["closing paren expected", "closing paren expected", "`)' expected"]);
       return result;
     }
@@ -124,7 +141,8 @@ export function test(
     const isBracket = args[0].endsWith("[");
     if (isBracket && args.at(-1) !== "]") throw new TestSyntaxError(["missing ]", "missing ]", "missing `]'"]);
     const words = args.slice(1, isBracket ? -1 : undefined);
-    return words.length > 0 && new TestEvaluator(process, words, dialect, isSet).evaluate() ? 0 : 1;
+    const isTrue = words.length > 0 && new TestEvaluator(process, words, dialect, isSet).evaluate();
+    return isTrue ? 0 : 1;
   } catch (error) {
     if (error instanceof TestSyntaxError) return error;
     throw error;

@@ -1,6 +1,6 @@
 /** Completion candidates: commands, files, variables, or a program's own suggestions. */
 
-import { DEV_NULL } from "../../../kernel/descriptor.js";
+import { DEV_NULL, type Descriptor } from "../../../kernel/descriptor.js";
 import { findExecutableOrStub } from "../../../kernel/find.js";
 import { pipe } from "../../../kernel/pipe.js";
 import { tryCall } from "../../complain.js";
@@ -28,22 +28,39 @@ function suggestCommands(shell: Shell, prefix: string): Suggestion[] {
 function suggestPaths(
   shell: Shell,
   prefix: string,
-  { hasFolders = false, extensions }: Omit<Suggestions, "all"> = {},
+  { hasFolders: onlyFolders = false, extensions }: Omit<Suggestions, "all"> = {},
 ): Suggestion[] {
   const { files } = shell.process;
   const nameStart = prefix.lastIndexOf("/") + 1;
   const folderPrefix = prefix.slice(0, nameStart);
   const folder = folderPrefix.replace(/^~(?=\/)/, shell.get("HOME") ?? "~") || ".";
   const name = prefix.slice(nameStart);
-  const isFolder = (entry: string): boolean => files.kind(`${folder}/${entry}`) === "directory";
+
   const hasWantedExtension = (entry: string): boolean =>
     !extensions || extensions.some((extension) => entry.endsWith(`.${extension}`));
   const dotEntries = /^\.\.?$/.test(name) ? [name] : [];
-  return [...dotEntries, ...(tryCall(() => files.names(folder)) ?? [])]
-    .filter((entry) => entry.startsWith(name) && (name.startsWith(".") || !entry.startsWith(".")))
-    .map((entry) => ({ entry, isFolder: isFolder(entry) }))
-    .filter((item) => item.isFolder || (!hasFolders && hasWantedExtension(item.entry)))
-    .map((item) => ({ text: folderPrefix + item.entry + (item.isFolder ? "/" : "") }));
+  const entries = [...dotEntries, ...(tryCall(() => files.names(folder)) ?? [])];
+
+  const suggestions: Suggestion[] = [];
+  for (const entry of entries) {
+    const isHidden = entry.startsWith(".") && !name.startsWith(".");
+    if (isHidden || !entry.startsWith(name)) continue;
+    if (files.kind(`${folder}/${entry}`) === "directory") suggestions.push({ text: `${folderPrefix}${entry}/` });
+    else if (!onlyFolders && hasWantedExtension(entry)) suggestions.push({ text: folderPrefix + entry });
+  }
+  return suggestions;
+}
+
+async function readCompleterOutput(reader: Descriptor): Promise<string> {
+  // Read without `process.until`, because ^C may abandon this read before the program exits.
+  const readChunk = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.read(resolve));
+  const chunks: Uint8Array[] = [];
+  let size = 0;
+  for (let bytes = await readChunk(); bytes && size < MAX_OUTPUT; bytes = await readChunk()) {
+    chunks.push(bytes);
+    size += bytes.length;
+  }
+  return decode(Buffer.concat(chunks));
 }
 
 /** Runs a completion program and returns its output. ^C interrupts it. */
@@ -55,25 +72,17 @@ async function runCompleter(
 ): Promise<string> {
   const env = new Map([...shell.variables.environment(), ...Object.entries(extraEnv)]);
   const { reader, writer } = pipe();
+  // Capture only standard output.
   const descriptors = new Map([DEV_NULL, writer, DEV_NULL].entries());
   const child = tryCall(() =>
     shell.process.run({ ...findExecutableOrStub(shell.process.files, env, args), env, descriptors, leads: true }),
   );
   if (!child) return "";
-  // Read without `process.until`, because ^C may abandon this read before the program exits.
-  const readChunk = (): Promise<Uint8Array | undefined> => new Promise((resolve) => reader.source?.read(resolve));
-  const read = async (): Promise<string> => {
-    const chunks: Uint8Array[] = [];
-    let size = 0;
-    for (let bytes = await readChunk(); bytes && size < MAX_OUTPUT; bytes = await readChunk()) {
-      chunks.push(bytes);
-      size += bytes.length;
-    }
-    return decode(Buffer.concat(chunks));
-  };
+
   reader.retain();
   try {
-    const text = await ui.interruptible(read());
+    const text = await ui.interruptible(readCompleterOutput(reader));
+    // After ^C, interrupt the program's process group, which a negative PID addresses.
     if (text === undefined) shell.process.machine.signal(-child.pid, "INT");
     return text ?? "";
   } finally {
@@ -96,17 +105,15 @@ async function suggestFromRule(
   if (!rule) return undefined;
   const { cobra, program, words, hasFiles, hasFolders, isOpen } = rule;
   if (cobra !== undefined) return parseCompletions(await runCompleter(shell, completionArgs(cobra, typed), ui));
-  const currentWord = typed.at(-1) ?? "";
-  const completionEnv = { COMP_LINE: line, COMP_POINT: String(Buffer.byteLength(line)) };
-  const output =
-    program === undefined
-      ? ""
-      : await runCompleter(
-          shell,
-          [...program.split(/\s+/), command, currentWord, typed.at(-2) ?? ""],
-          ui,
-          completionEnv,
-        );
+
+  let output = "";
+  if (program !== undefined) {
+    const currentWord = typed.at(-1) ?? "";
+    const previousWord = typed.at(-2) ?? "";
+    const completionEnv = { COMP_LINE: line, COMP_POINT: String(Buffer.byteLength(line)) };
+    const args = [...program.split(/\s+/), command, currentWord, previousWord];
+    output = await runCompleter(shell, args, ui, completionEnv);
+  }
   return {
     all: toSuggestions([...(words ?? []), ...output.split("\n").filter((text) => text !== "")]),
     hasFiles,
@@ -128,16 +135,21 @@ export async function suggest(
   const [, opener, name] = /^(\$\{?)(\w*)$/.exec(prefix) ?? [];
   if (name !== undefined && typed.quote !== "'") {
     const names = shell.variables.names().filter((variableName) => variableName.startsWith(name));
-    return { all: toSuggestions(names.map((variableName) => `${opener}${variableName}${opener === "$" ? "" : "}"}`)) };
+    const closer = opener === "$" ? "" : "}";
+    return { all: toSuggestions(names.map((variableName) => `${opener}${variableName}${closer}`)) };
   }
+
   // The first word is a command name, unless it looks like a path or an assignment.
   if (words.length === 1 && !isRedirectionTarget && !/[/=]/.test(words[0]))
     return { all: suggestCommands(shell, prefix) };
-  const ruleResult =
-    isRedirectionTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
+
+  const isArgument = words.length !== 1 && !isRedirectionTarget;
+  const ruleResult = isArgument ? await suggestFromRule(shell, words, line, ui) : undefined;
   const suggestions = (ruleResult?.all ?? []).filter(({ text }) => text.startsWith(prefix));
   if (suggestions.length > 0) return { ...ruleResult, all: suggestions };
-  if (ruleResult && !ruleResult.hasFiles && !ruleResult.hasFolders) return { all: suggestions };
+
+  const fallsBackToPaths = !ruleResult || ruleResult.hasFiles || ruleResult.hasFolders;
+  if (!fallsBackToPaths) return { all: [] };
   const wantsFolder = !ruleResult && !isRedirectionTarget && /^(?:cd|pushd|rmdir)$/.test(words[0]);
   return { all: suggestPaths(shell, prefix, wantsFolder ? { hasFolders: true } : ruleResult) };
 }

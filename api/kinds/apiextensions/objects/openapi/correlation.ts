@@ -35,6 +35,18 @@ function keyOf(item: unknown, keys: readonly string[]): string | undefined {
   return text;
 }
 
+/** Indexes the items of a map list. If several have the same key, the first wins. */
+function indexByKey(list: readonly unknown[], keys: readonly string[]): Map<string, unknown> {
+  const byKey = new Map<string, unknown>();
+  for (const item of list) {
+    const key = keyOf(item, keys);
+    if (key !== undefined && !byKey.has(key)) byKey.set(key, item);
+  }
+  return byKey;
+}
+
+const presentKeys = (map: JsonMap): string[] => Object.keys(map).filter((key) => has(map, key));
+
 /** A value of the old object, with its schema. Validation walks it alongside the new object. */
 export class CorrelatedValue {
   constructor(
@@ -56,15 +68,12 @@ export class CorrelatedValue {
     const { value, schema, cache } = this;
     const items = itemsOf(schema);
     const keys = schema["x-kubernetes-list-map-keys"] ?? [];
-    if (!items || !Array.isArray(value) || schema["x-kubernetes-list-type"] !== "map" || keys.length === 0)
-      return undefined;
+    const isMapList = schema["x-kubernetes-list-type"] === "map" && keys.length > 0;
+    if (!isMapList || !items || !Array.isArray(value)) return undefined;
+
     let byKey = cache.itemsByKey.get(value);
     if (!byKey) {
-      byKey = new Map();
-      for (const item of value) {
-        const key = keyOf(item, keys);
-        if (key !== undefined && !byKey.has(key)) byKey.set(key, item);
-      }
+      byKey = indexByKey(value, keys);
       cache.itemsByKey.set(value, byKey);
     }
     const found = byKey.get(keyOf(newValue, keys) ?? "");
@@ -92,10 +101,9 @@ export class CorrelatedValue {
     }
     if (!isMap(newValue)) return canonicalJson(value) === canonicalJson(newValue);
     if (!isMap(value)) return false;
-    const keys = Object.keys(newValue).filter((key) => has(newValue, key));
-    return (
-      keys.length === Object.keys(value).filter((key) => has(value, key)).length &&
-      keys.every((key) => this.field(newValue, key)?.equals(newValue[key]) === true)
-    );
+
+    const keys = presentKeys(newValue);
+    if (keys.length !== presentKeys(value).length) return false;
+    return keys.every((key) => this.field(newValue, key)?.equals(newValue[key]) === true);
   }
 }
