@@ -20,10 +20,10 @@ import { isSkipping } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
 
 /** Builds the HTTP server's options. `ready` provides the state for /readyz. */
-export function httpServerOptions(plane: ControlPlane, port: () => number, ready: () => boolean): HttpOptions {
+export function httpServerOptions(plane: ControlPlane, port: () => number, isReady: () => boolean): HttpOptions {
   const { config, tokens, pods } = plane;
   const { options, host, log, ranges } = config;
-  const address = (): string => `${host.includes(":") ? `[${host}]` : host}:${port()}`;
+  const listenAddress = (): string => `${host.includes(":") ? `[${host}]` : host}:${port()}`;
   return {
     audit: plane.externalAudit,
     faults: plane.faults.requests,
@@ -31,9 +31,9 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
     clock: systemClock,
     // The address to advertise to a client. `urlHost` replaces 0.0.0.0 and ::, to which a client cannot connect.
     address: (socket) => `${isInProcessSocket(socket) ? API_ADDRESS : urlHost(host)}:${port()}`,
-    ready: () => ready() && !plane.halted,
+    ready: () => isReady() && !plane.halted,
     flags: () => ({
-      ...apiServerFlags(address(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
+      ...apiServerFlags(listenAddress(), options.authorization ?? "RBAC", ranges, tokens.issuers, options.clientCaFile),
       "anonymous-auth": String(options.anonymousAuth ?? true),
       ...(config.hasOwnCa ? FRONT_PROXY_FLAGS : {}),
       ...options.flags,
@@ -71,16 +71,16 @@ const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 export async function listen(
   plane: ControlPlane,
   requestedPort: number,
-  ready: () => boolean,
+  isReady: () => boolean,
   shutdown: ShutdownStack,
 ): Promise<number> {
   let port = requestedPort;
   const { tls } = plane.config;
   // Advertise no client CAs until the cluster is ready. Setting them makes Node parse all of its own CAs, which would
   // take a tenth of the startup time.
-  const clients = (): ClientCaBundle => (ready() ? tls.clients() : NO_CLIENT_CAS);
-  const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, ready), tls: { ...tls, clients } });
-  if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, ready);
+  const clients = (): ClientCaBundle => (isReady() ? tls.clients() : NO_CLIENT_CAS);
+  const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, isReady), tls: { ...tls, clients } });
+  if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, isReady);
   routeForkRequests(httpServer.server, plane);
   warnFirstClient(httpServer.server, launcherSettings(plane.config.options).warnings ?? []);
 

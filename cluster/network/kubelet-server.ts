@@ -53,7 +53,7 @@ export function createKubeletServer(
 ): KubeletServer {
   const trustedConnections = new WeakSet<object>();
   /** A function for each open stream, which closes it. */
-  const open = new Set<() => void>();
+  const openStreamClosers = new Set<() => void>();
 
   /**
    * Returns the error response for a denied request. Behaves like a kubelet with anonymous auth off and webhook
@@ -102,7 +102,7 @@ export function createKubeletServer(
     const findPod = (namespace: string, name: string): Pod | undefined =>
       kubeletHost.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
     await serveStreamEndpoint(
-      { pods, clock: systemClock, open, request: { raw: request }, reply, pod: findPod },
+      { pods, clock: systemClock, open: openStreamClosers, request: { raw: request }, reply, pod: findPod },
       pathSegments,
       query,
     );

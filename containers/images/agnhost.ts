@@ -107,7 +107,7 @@ const ACCOUNTS = {
   groups: ["user-defined-in-image:x:1000:", "group-defined-in-image:x:50000:user-defined-in-image"],
 };
 
-const image = (): Image => ({
+const createAgnhostImage = (): Image => ({
   entrypoint: ["/agnhost"],
   command: ["pause"],
   layer: layers(
@@ -130,7 +130,7 @@ const createPetImage = (name: string): Image => {
     [picture]: file(Uint8Array.of(0xff, 0xd8, 0xff, 0xd9)),
     "data.json": file(`{\n  "image": "${picture}"\n}\n`),
   });
-  const base = image();
+  const base = createAgnhostImage();
   return { ...base, command: ["test-webserver"], layer: layers(base.layer, html) };
 };
 
@@ -141,7 +141,7 @@ function createNoNewPrivsImage(): Image {
 }
 
 export const AGNHOST: ImageCatalogue = {
-  "e2e-test-images/agnhost": image,
+  "e2e-test-images/agnhost": createAgnhostImage,
   "e2e-test-images/kitten": () => createPetImage("kitten"),
   "e2e-test-images/nautilus": () => createPetImage("nautilus"),
   "e2e-test-images/nonewprivs": createNoNewPrivsImage,

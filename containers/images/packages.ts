@@ -89,7 +89,7 @@ function install({ files }: Process, name: string): boolean {
   return true;
 }
 
-const LOCK = "/var/lib/dpkg/lock-frontend";
+const DPKG_LOCK_PATH = "/var/lib/dpkg/lock-frontend";
 
 /** Prints the error for a user who may not install packages, and returns the exit code. */
 function reportPermissionError({ args, stderr }: Process, { message, code }: SystemError): Promise<number> {
@@ -98,7 +98,7 @@ function reportPermissionError({ args, stderr }: Process, { message, code }: Sys
     return writeAndReturn(stderr, apkError, 99);
   }
   const errno = code === "EROFS" ? 30 : 13;
-  const aptError = `E: Could not open lock file ${LOCK} - open (${errno}: ${message})\nE: Unable to acquire the dpkg frontend lock (${LOCK}), are you root?\n`;
+  const aptError = `E: Could not open lock file ${DPKG_LOCK_PATH} - open (${errno}: ${message})\nE: Unable to acquire the dpkg frontend lock (${DPKG_LOCK_PATH}), are you root?\n`;
   return writeAndReturn(stderr, aptError, 100);
 }
 

@@ -6,10 +6,10 @@ import { debianSystem } from "./debian.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { pgIsReady, psql } from "./postgres/client.js";
 import {
+  dataDirNotEmptyError,
   initdbOutput,
-  NO_PASSWORD,
-  notEmpty,
-  oldLayout,
+  NO_PASSWORD_ERROR,
+  oldDataLayoutError,
   type PostgresBuild,
   SKIPPING_INITIALIZATION,
   shutdownLog,
@@ -71,16 +71,16 @@ function findOldData({ files }: Process, { version }: PostgresBuild, dataDir: st
 function findSetupError(process: Process, build: PostgresBuild, dataDir: string): string | undefined {
   const { files } = process;
   const oldData = findOldData(process, build, dataDir);
-  if (oldData.length > 0) return oldLayout(oldData);
+  if (oldData.length > 0) return oldDataLayoutError(oldData);
 
   const lacksRequiredPassword =
     !allowsNoPassword(build.version) &&
     !readEnvSetting(process, "POSTGRES_PASSWORD") &&
     process.env.get("POSTGRES_HOST_AUTH_METHOD") !== "trust";
-  if (lacksRequiredPassword) return NO_PASSWORD;
+  if (lacksRequiredPassword) return NO_PASSWORD_ERROR;
 
   const existingFiles = files.may(dataDir, "read") ? files.names(dataDir) : [];
-  return existingFiles.length > 0 ? notEmpty(dataDir, existingFiles) : undefined;
+  return existingFiles.length > 0 ? dataDirNotEmptyError(dataDir, existingFiles) : undefined;
 }
 
 /** Starts a temporary server with `command`, and runs the init scripts against it. Returns the exit code. */

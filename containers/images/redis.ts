@@ -141,7 +141,7 @@ const redisServer =
       log("#", `Fatal error, can't open config file '${args[0]}': ${error.message}`);
       return 1;
     }
-    await warnOfIgnored(process, config.ignored());
+    await warnOfIgnored(process, config.ignoredSettings());
 
     const server = new RedisServer(process, config, version);
     // Versions up to 7.0 log the startup and shutdown messages as warnings (`#`), and later ones as notices (`*`).

@@ -56,7 +56,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const podControl = createPodControl(podClient, recorder, JOB);
   addControllerIndex(pods);
 
-  const remove = async (
+  const deletePods = async (
     job: Job,
     survey: Survey,
     podsToDelete: readonly Pod[],
@@ -84,7 +84,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   ): Promise<ManagedPods> => {
     if (podsToDelete.length > 0) {
       const removeFinalizer = true;
-      return remove(job, survey, podsToDelete, removeFinalizer);
+      return deletePods(job, survey, podsToDelete, removeFinalizer);
     }
 
     const { ready, terminating } = survey;
@@ -96,7 +96,7 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     return { active: survey.active.length + successes, ready, terminating, failure: errors[0] };
   };
 
-  const list = (job: Job): Promise<Pod[]> => {
+  const claimPods = (job: Job): Promise<Pod[]> => {
     const { namespace = "", name = "", uid = "" } = job.metadata;
     return claimObjects({
       owner: job,
@@ -113,5 +113,5 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
     });
   };
 
-  return { list, remove, manage: managePods };
+  return { list: claimPods, remove: deletePods, manage: managePods };
 }

@@ -154,7 +154,12 @@ export class Effects {
 
   private recordPodEvent(verb: WriteVerb, set: StatefulSet, pod: Pod, error?: unknown): void {
     const text = `${verb} Pod ${pod.metadata.name} in StatefulSet ${set.metadata.name}`;
-    this.emit(verb, set, error, error ? `${text} failed error: ${errorMessage(error)}` : `${text} successful`);
+    this.recordWriteEvent(
+      verb,
+      set,
+      error,
+      error ? `${text} failed error: ${errorMessage(error)}` : `${text} successful`,
+    );
   }
 
   private recordClaimEvent(set: StatefulSet, pod: Pod, claim: string, error?: unknown): void {
@@ -162,10 +167,10 @@ export class Effects {
     const message = error
       ? `Create Claim ${claim} for ${podDescription} failed error: ${errorMessage(error)}`
       : `Create Claim ${claim} ${podDescription} success`;
-    this.emit("Create", set, error, message);
+    this.recordWriteEvent("Create", set, error, message);
   }
 
-  private emit(verb: WriteVerb, set: StatefulSet, error: unknown, message: string): void {
+  private recordWriteEvent(verb: WriteVerb, set: StatefulSet, error: unknown, message: string): void {
     this.deps.recorder.event(
       withGvk(set, STATEFUL_SET),
       error ? "Warning" : "Normal",

@@ -12,7 +12,7 @@ const refersTo = (ref: OwnerReference, object: ApiObject, gvk: Gvk): boolean =>
   ref.apiVersion === gvk.apiVersion && ref.kind === gvk.kind && ref.name === object.metadata.name;
 const uidOf = (object: ApiObject): string => object.metadata.uid ?? "";
 const refsOf = (claim: PersistentVolumeClaim): readonly OwnerReference[] => claim.metadata.ownerReferences ?? [];
-const ownedBy = (claim: PersistentVolumeClaim, owner: ApiObject): boolean =>
+const isOwnedBy = (claim: PersistentVolumeClaim, owner: ApiObject): boolean =>
   refsOf(claim).some((ref) => ref.uid === uidOf(owner));
 
 /** Whether the claim refers to an earlier owner with the same name. */
@@ -60,11 +60,11 @@ export function isOwnerUpToDate(claim: PersistentVolumeClaim, set: StatefulSet, 
   // A claim of an earlier StatefulSet or pod with the same name is left alone.
   if (hasStaleOwner(claim, set, STATEFUL_SET) || hasStaleOwner(claim, pod, POD)) return true;
   // A claim with another controller must not also be owned by this StatefulSet or pod.
-  if (hasUnexpectedController(claim, set, pod)) return !ownedBy(claim, set) && !ownedBy(claim, pod);
+  if (hasUnexpectedController(claim, set, pod)) return !isOwnedBy(claim, set) && !isOwnedBy(claim, pod);
   // A reference to the StatefulSet or pod must be marked as the controller.
   if (refsOf(claim).some((ref) => (ref.uid === uidOf(set) || ref.uid === uidOf(pod)) && !ref.controller)) return false;
   const desired = desiredOwners(set, pod);
-  return desired.set === ownedBy(claim, set) && desired.pod === ownedBy(claim, pod);
+  return desired.set === isOwnedBy(claim, set) && desired.pod === isOwnedBy(claim, pod);
 }
 
 /**

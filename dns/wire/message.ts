@@ -101,9 +101,9 @@ export function encodeResponse(
     authorities,
     additionals,
   });
-  const bits =
+  const answerFlags =
     (answer.aa ? FLAG.aa : 0) | (answer.ra ? FLAG.ra : 0) | (answer.ad ? FLAG.ad : 0) | (answer.tc ? FLAG.tc : 0);
-  const flags = message.flags | bits;
+  const flags = message.flags | answerFlags;
   const hasEdnsContent = rcode > MAX_HEADER_RCODE || options !== undefined;
   if (!message.edns || !hasEdnsContent) return encode({ ...message, flags }, limit, compressAbove);
 

@@ -34,7 +34,7 @@ const FIELD_OFFSET = { ttl: 4, dataLength: 8, data: 10 } as const;
 interface RecordPosition {
   /** 0 for the answer section, 1 for the authority section and 2 for the additional section. */
   readonly section: number;
-  readonly at: number;
+  readonly start: number;
   /** The offset just past the record's name, where its type, class, TTL, length and data begin. */
   readonly fieldsStart: number;
   readonly type: number;
@@ -65,7 +65,14 @@ function recordPositions(bytes: Buffer): readonly RecordPosition[] {
     for (let i = 0; i < recordCount; i++) {
       const [fieldsStart, pointsToRecord] = skipName(bytes, offset);
       const end = fieldsStart + FIELD_OFFSET.data + bytes.readUInt16BE(fieldsStart + FIELD_OFFSET.dataLength);
-      positions.push({ section, at: offset, fieldsStart, type: bytes.readUInt16BE(fieldsStart), end, pointsToRecord });
+      positions.push({
+        section,
+        start: offset,
+        fieldsStart,
+        type: bytes.readUInt16BE(fieldsStart),
+        end,
+        pointsToRecord,
+      });
       offset = end;
     }
   }
@@ -82,7 +89,7 @@ function findAddressRuns(positions: readonly RecordPosition[]): readonly RecordR
   const runs: RecordRun[] = [];
   let run: number[] = [];
   let runSection: number | undefined;
-  for (const { section, type, at: offset, end } of positions) {
+  for (const { section, type, start: offset, end } of positions) {
     if (type !== TYPE.A && type !== TYPE.AAAA) {
       runSection = undefined;
     } else if (section === runSection) {

@@ -66,9 +66,9 @@ const conflicts = (a: HostPortMapping, b: HostPortMapping): boolean =>
   a.port === b.port && a.protocol === b.protocol && (a.ip === b.ip || a.ip === ANY_ADDRESS || b.ip === ANY_ADDRESS);
 
 export class NodeCapacity {
-  private readonly demands = new Map<string, PodDemand>();
+  private readonly demandByPod = new Map<string, PodDemand>();
   private readonly portsByPod = new Map<string, readonly HostPortMapping[]>();
-  private readonly used = new Map<string, number>();
+  private readonly requestedByResource = new Map<string, number>();
   private cachedCapacity?: { readonly list: object; readonly amounts: ResourceTotals };
 
   /** Parses a resource list from a node's status into numeric totals. */
@@ -80,31 +80,31 @@ export class NodeCapacity {
   /** Reserves resources for a pod, replacing its previous reservation. */
   reserve(uid: string, demand: PodDemand): void {
     this.release(uid);
-    this.demands.set(uid, demand);
+    this.demandByPod.set(uid, demand);
     if (demand.ports.length > 0) this.portsByPod.set(uid, demand.ports);
     for (const [name, amount] of Object.entries(demand.requests))
-      this.used.set(name, this.totalRequested(name) + amount);
+      this.requestedByResource.set(name, this.totalRequested(name) + amount);
   }
 
   /** Removes a pod's reservation. Returns false if it had none. */
   release(uid: string): boolean {
-    const demand = this.demands.get(uid);
+    const demand = this.demandByPod.get(uid);
     if (!demand) return false;
-    this.demands.delete(uid);
+    this.demandByPod.delete(uid);
     this.portsByPod.delete(uid);
     for (const [name, amount] of Object.entries(demand.requests))
-      this.used.set(name, this.totalRequested(name) - amount);
+      this.requestedByResource.set(name, this.totalRequested(name) - amount);
     return true;
   }
 
   /** Counts the pods on the node, excluding the given pod. */
   countOtherPods(uid: string): number {
-    return this.demands.size - (this.demands.has(uid) ? 1 : 0);
+    return this.demandByPod.size - (this.demandByPod.has(uid) ? 1 : 0);
   }
 
   /** Returns the amount of a resource requested by the node's other pods. */
   usedByOtherPods(uid: string, name: string): number {
-    return this.totalRequested(name) - (this.demands.get(uid)?.requests[name] ?? 0);
+    return this.totalRequested(name) - (this.demandByPod.get(uid)?.requests[name] ?? 0);
   }
 
   /** Whether no other pod uses any of the ports. */
@@ -118,6 +118,6 @@ export class NodeCapacity {
   }
 
   private totalRequested(name: string): number {
-    return this.used.get(name) ?? 0;
+    return this.requestedByResource.get(name) ?? 0;
   }
 }

@@ -9,7 +9,7 @@ import { type PodRuntime, statusesOf } from "../runtime-manager/runtime.js";
 export type PodAllocation = ReadonlyMap<string, ResourceRequirements>;
 
 const POD_LEVEL = "";
-const isSame = (a: ResourceRequirements = {}, b: ResourceRequirements = {}): boolean =>
+const isSameResources = (a: ResourceRequirements = {}, b: ResourceRequirements = {}): boolean =>
   equalLists(a.requests, b.requests) && equalLists(a.limits, b.limits);
 
 /**
@@ -64,7 +64,7 @@ export const readRunningAllocation = (pod: Pod, { containers }: PodRuntime): Pod
   ]);
 
 export const isSameAllocation = (a: PodAllocation, b: PodAllocation): boolean =>
-  a === b || [...a].every(([name, resources]) => isSame(resources, b.get(name)));
+  a === b || [...a].every(([name, resources]) => isSameResources(resources, b.get(name)));
 
 /**
  * Returns the pod with the allocated resources in its spec. Returns the original object if nothing differs. Source:
@@ -74,7 +74,7 @@ export function withAllocation(pod: Pod, allocation: PodAllocation): Pod {
   if (isSameAllocation(allocation, readRequestedAllocation(pod))) return pod;
   const applyAllocation = (container: Container): Container => {
     const resources = allocation.get(container.name ?? "");
-    return !resources || isSame(resources, container.resources) ? container : { ...container, resources };
+    return !resources || isSameResources(resources, container.resources) ? container : { ...container, resources };
   };
   const { initContainers, containers, resources, ...spec } = pod.spec;
   const podLevel = allocation.get(POD_LEVEL);
@@ -105,7 +105,7 @@ export function needsRestart(
   return resizePolicy.some(
     (policy) =>
       policy.restartPolicy === "RestartContainer" &&
-      !isSame(pickResource(from, policy.resourceName), pickResource(to, policy.resourceName)),
+      !isSameResources(pickResource(from, policy.resourceName), pickResource(to, policy.resourceName)),
   );
 }
 

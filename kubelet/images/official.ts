@@ -12,13 +12,13 @@ lunar mantic noble oracular plucky questing resolute stonking";
 const WINDOWS = "nanoserver windowsservercore";
 /** Tag suffixes for a specific Windows release, as in `-nanoserver-ltsc2022` and `-nanoserver-1809`. */
 const WINDOWS_SUFFIXES = `${WINDOWS} ltsc sac 0`;
-const SYSTEMS = `${ALPINE} ${DEBIAN}`;
-const PHP = `php apache fpm ${SYSTEMS} rc beta alpha`;
+const ALPINE_AND_DEBIAN = `${ALPINE} ${DEBIAN}`;
+const PHP_APP_SUFFIXES = `php apache fpm ${ALPINE_AND_DEBIAN} rc beta alpha`;
 /** Tag suffixes of Java images: JDK vendors and operating systems. */
-const JAVA_VENDORS = `jdk jre openjdk temurin corretto hotspot openj slim al oraclelinux oracle ubi minimal ${SYSTEMS} ${UBUNTU}`;
+const JAVA_VENDORS = `jdk jre openjdk temurin corretto hotspot openj slim al oraclelinux oracle ubi minimal ${ALPINE_AND_DEBIAN} ${UBUNTU}`;
 /** The named tags that images of programming languages have in common. */
-const LANGUAGE_TAGS = `${SYSTEMS} ${WINDOWS} slim rc onbuild`;
-const LANGUAGE_SUFFIXES = `${SYSTEMS} ${WINDOWS_SUFFIXES} slim rc onbuild`;
+const LANGUAGE_TAGS = `${ALPINE_AND_DEBIAN} ${WINDOWS} slim rc onbuild`;
+const LANGUAGE_SUFFIXES = `${ALPINE_AND_DEBIAN} ${WINDOWS_SUFFIXES} slim rc onbuild`;
 const HTTP_PORTS = [80] as const;
 /** The image's default command is an interactive shell or interpreter. */
 const SHELL = { exitCode: "shell" } as const;
@@ -91,15 +91,15 @@ export const OFFICIAL: Readonly<Record<string, ImageProfile>> = {
   },
   haproxy: {
     versions: "1.4-9 2.0-9 3.0-20",
-    namedTags: `${SYSTEMS} lts rc`,
+    namedTags: `${ALPINE_AND_DEBIAN} lts rc`,
     user: "haproxy",
-    suffixes: `${SYSTEMS} dev rc`,
+    suffixes: `${ALPINE_AND_DEBIAN} dev rc`,
   },
-  httpd: { versions: "2.2 2.4 2.6", namedTags: SYSTEMS, suffixes: SYSTEMS, ports: HTTP_PORTS },
+  httpd: { versions: "2.2 2.4 2.6", namedTags: ALPINE_AND_DEBIAN, suffixes: ALPINE_AND_DEBIAN, ports: HTTP_PORTS },
   nginx: {
     versions: "1.7-50",
-    namedTags: `${SYSTEMS} mainline stable otel perl`,
-    suffixes: `${SYSTEMS} otel perl slim`,
+    namedTags: `${ALPINE_AND_DEBIAN} mainline stable otel perl`,
+    suffixes: `${ALPINE_AND_DEBIAN} otel perl slim`,
     ports: HTTP_PORTS,
   },
   tomcat: {
@@ -150,7 +150,13 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
       "MARIADB_ROOT_PASSWORD MARIADB_ROOT_PASSWORD_HASH MARIADB_ALLOW_EMPTY_ROOT_PASSWORD MARIADB_RANDOM_ROOT_PASSWORD MYSQL_ROOT_PASSWORD MYSQL_ALLOW_EMPTY_PASSWORD MYSQL_RANDOM_ROOT_PASSWORD",
     suffixes: `${UBUNTU} ${DEBIAN} ubi rc beta alpha`,
   },
-  memcached: { versions: "1.4-9", namedTags: SYSTEMS, suffixes: SYSTEMS, user: "memcache", ports: [11211] },
+  memcached: {
+    versions: "1.4-9",
+    namedTags: ALPINE_AND_DEBIAN,
+    suffixes: ALPINE_AND_DEBIAN,
+    user: "memcache",
+    ports: [11211],
+  },
   mongo: {
     versions: "2.2 2.4 2.6-8 3.0-7 4.0-2 4.4 4.9 5.0 6.0 7.0 8-12",
     namedTags: `${UBUNTU} ${DEBIAN} ${WINDOWS} rc unstable`,
@@ -179,11 +185,11 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   },
   postgres: {
     versions: "8.4 9.0-6 10.0-23 11.0-22 12.0-22 13-25",
-    namedTags: SYSTEMS,
+    namedTags: ALPINE_AND_DEBIAN,
     ports: [5432],
     requiredEnv: "POSTGRES_PASSWORD POSTGRES_HOST_AUTH_METHOD",
     versionSuffixes: "beta# rc#",
-    suffixes: `${SYSTEMS} rc beta alpha`,
+    suffixes: `${ALPINE_AND_DEBIAN} rc beta alpha`,
   },
   rabbitmq: {
     versions: "3.4-13 4-6",
@@ -193,8 +199,8 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   },
   redis: {
     versions: "2.6 2.8 3.0 3.2 4.0 5.0 6.0 6.2 7.0 7.2 7.4 8-10",
-    namedTags: `${SYSTEMS} ${WINDOWS} rc 32bit`,
-    suffixes: `${SYSTEMS} ${WINDOWS} 32bit rc m M`,
+    namedTags: `${ALPINE_AND_DEBIAN} ${WINDOWS} rc 32bit`,
+    suffixes: `${ALPINE_AND_DEBIAN} ${WINDOWS} 32bit rc m M`,
     ports: [6379],
   },
   zookeeper: { ...JAVA, versions: "3.3-15 4", suffixes: "jre temurin openjdk beta 0", ports: [2181] },
@@ -230,7 +236,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     ...SHELL,
     versions: "0.8 0.10-12 4-50",
     namedTags: `${LANGUAGE_TAGS} current docs lts chakracore argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton lithium magnesium`,
-    suffixes: `${SYSTEMS} slim onbuild argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton lithium magnesium 0`,
+    suffixes: `${ALPINE_AND_DEBIAN} slim onbuild argon boron carbon dubnium erbium fermium gallium hydrogen iron jod krypton lithium magnesium 0`,
   },
   openjdk: {
     ...SHELL,
@@ -251,7 +257,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     namedTags: `${LANGUAGE_TAGS} apache cli fpm zts`,
     variants: { apache: { exitCode: undefined, ports: HTTP_PORTS }, fpm: { exitCode: undefined, ports: [9000] } },
     versionSuffixes: "alpha# beta# RC# rc#",
-    suffixes: `${SYSTEMS} apache cli fpm zts rc`,
+    suffixes: `${ALPINE_AND_DEBIAN} apache cli fpm zts rc`,
   },
   python: {
     ...SHELL,
@@ -264,9 +270,9 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     ...SHELL,
     versions: "1.9 2.0-7 3.0-5 4-6",
     namedTags: LANGUAGE_TAGS,
-    suffixes: `${SYSTEMS} slim preview rc onbuild p`,
+    suffixes: `${ALPINE_AND_DEBIAN} slim preview rc onbuild p`,
   },
-  rust: { ...SHELL, versions: "1.19-150", namedTags: LANGUAGE_TAGS, suffixes: `${SYSTEMS} slim` },
+  rust: { ...SHELL, versions: "1.19-150", namedTags: LANGUAGE_TAGS, suffixes: `${ALPINE_AND_DEBIAN} slim` },
 
   // applications
   adminer: {
@@ -286,7 +292,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
   drupal: {
     versions: "7-30",
     namedTags: "php apache fpm rc",
-    suffixes: PHP,
+    suffixes: PHP_APP_SUFFIXES,
     ports: HTTP_PORTS,
     variants: { fpm: { ports: [9000] } },
   },
@@ -296,14 +302,14 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     suffixes: `${ALPINE} openssl`,
     ports: [1883],
   },
-  ghost: { versions: "0-10", namedTags: SYSTEMS, suffixes: `${SYSTEMS} rc alpha`, ports: [2368] },
+  ghost: { versions: "0-10", namedTags: ALPINE_AND_DEBIAN, suffixes: `${ALPINE_AND_DEBIAN} rc alpha`, ports: [2368] },
   "hello-world": { versions: "", namedTags: "linux nanoserver", exitCode: 0, suffixes: "ltsc sac 0" },
   joomla: {
     versions: "3-20",
     namedTags: "php apache fpm",
     versionSuffixes: ".rc .beta .alpha",
     ports: HTTP_PORTS,
-    suffixes: PHP,
+    suffixes: PHP_APP_SUFFIXES,
     variants: { fpm: { ports: [9000] } },
   },
   "mongo-express": { versions: "0-5", suffixes: `${ALPINE} alpha 0`, ports: [8081] },
@@ -312,7 +318,7 @@ munster picodon raclette ramequin reblochon rocamadour roquefort saintmarcelin s
     namedTags: "apache fpm stable production rc beta",
     versionSuffixes: "RC# rc# beta# alpha#",
     ports: HTTP_PORTS,
-    suffixes: PHP,
+    suffixes: PHP_APP_SUFFIXES,
     variants: { fpm: { ports: [9000] } },
   },
   phpmyadmin: {

@@ -68,7 +68,7 @@ class OpenLog implements LogWriter {
   readonly stderr = this.createSink("stderr");
   private readonly splitters: Splitter[] = [];
   private buffered: Uint8Array[] = [];
-  private size = 0;
+  private bufferedBytes = 0;
   private isFlushScheduled = false;
   private hasEnded = false;
   private readonly followers = new Set<LogFollower>();
@@ -118,7 +118,7 @@ class OpenLog implements LogWriter {
 
   end(): void {
     if (this.hasEnded) return;
-    for (const splitter of this.splitters) this.add(splitter.flushPartial(this.now()));
+    for (const splitter of this.splitters) this.addToBuffer(splitter.flushPartial(this.now()));
     this.flush();
     this.hasEnded = true;
     this.segments.close();
@@ -128,9 +128,9 @@ class OpenLog implements LogWriter {
 
   flush(): void {
     if (this.buffered.length === 0) return;
-    const { buffered, size } = this;
+    const { buffered, bufferedBytes: size } = this;
     this.buffered = [];
-    this.size = 0;
+    this.bufferedBytes = 0;
     if (this.options.isFolderLost?.()) return;
     try {
       this.segments.append(buffered, size);
@@ -152,7 +152,7 @@ class OpenLog implements LogWriter {
             splitter = new Splitter(stream);
             this.splitters.push(splitter);
           }
-          if (!this.hasEnded) this.add(splitter.split(bytes, now));
+          if (!this.hasEnded) this.addToBuffer(splitter.split(bytes, now));
         }
 
         // The write always completes at once, so there is nothing to cancel.
@@ -162,13 +162,13 @@ class OpenLog implements LogWriter {
     };
   }
 
-  private add(parts: readonly Uint8Array[]): void {
+  private addToBuffer(parts: readonly Uint8Array[]): void {
     if (parts.length === 0) return;
     for (const part of parts) {
       this.buffered.push(part);
-      this.size += part.length;
+      this.bufferedBytes += part.length;
     }
-    if (this.size > MAX_BUFFERED_BYTES) this.flush();
+    if (this.bufferedBytes > MAX_BUFFERED_BYTES) this.flush();
     else if (!this.isFlushScheduled) {
       this.isFlushScheduled = true;
       setImmediate(() => {

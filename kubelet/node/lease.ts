@@ -62,7 +62,7 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   const leases = ctx.informers.informer<NodeLease>(LEASES);
   const leaseOf = (name: string): NodeLease | undefined => leases.get(LEASE_NAMESPACE, name);
   /** Nodes whose kubelet runs. */
-  const running = new Set<string>();
+  const runningNodes = new Set<string>();
 
   const renew = async ({ metadata: { name = "", uid = "" } }: Node): Promise<void> => {
     const renewTime = microTimestamp(ctx.clock.now());
@@ -84,24 +84,27 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
     return !isFresh;
   };
   const renewAll = async (): Promise<void> => {
-    const due = [...running].filter(isDue).flatMap((name) => nodes.get("", name) ?? []);
+    const due = [...runningNodes].filter(isDue).flatMap((name) => nodes.get("", name) ?? []);
     for (let i = 0; i < due.length; i += MAX_CONCURRENT_RENEWALS)
       await Promise.all(due.slice(i, i + MAX_CONCURRENT_RENEWALS).map(renew));
   };
 
-  let renewing: Promise<void> | undefined;
+  let renewalInProgress: Promise<void> | undefined;
   /** Renews all due Leases. Concurrent callers share one run. */
   const renewOnce = (): Promise<void> => {
-    renewing ??= renewAll()
+    renewalInProgress ??= renewAll()
       .catch((error: unknown) => ctx.log.warn({ error: describeError(error) }, "renewing the Leases of nodes"))
       .finally(() => {
-        renewing = undefined;
+        renewalInProgress = undefined;
       });
-    return renewing;
+    return renewalInProgress;
   };
 
   // Renew on demand, and also periodically while a client watches the Leases.
-  const stopBeating = ctx.heartbeats.registerSource({ isBeating: (name) => running.has(name), renew: renewOnce });
+  const unregisterHeartbeats = ctx.heartbeats.registerSource({
+    isBeating: (name) => runningNodes.has(name),
+    renew: renewOnce,
+  });
   let timer: Timer;
   const tick = (): void => {
     if (ctx.heartbeats.isWatched) void renewOnce();
@@ -117,12 +120,12 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
       if (!node) return undefined;
       if (isStopped(node)) {
         // Renew one last time, so that the Lease shows when the kubelet stopped.
-        const wasRunning = running.delete(name);
+        const wasRunning = runningNodes.delete(name);
         if (wasRunning) await renew(node);
         // Keep a timer scheduled until the node is marked NotReady, because users wait for that transition.
         return isNodeReady(node) ? { requeueAfterMs: NODE_MONITOR_PERIOD_MS, periodic: "scheduled" } : undefined;
       }
-      running.add(name);
+      runningNodes.add(name);
       if (!leaseOf(name)) await renew(node);
       return undefined;
     },
@@ -130,11 +133,11 @@ export function runLeases(ctx: ControllerContext, { nodes, renewMs }: LeasesOpti
   return {
     update: queue.add,
     forget(node) {
-      running.delete(node);
+      runningNodes.delete(node);
       clients.forget(node);
     },
     stop() {
-      stopBeating();
+      unregisterHeartbeats();
       ctx.clock.clearTimeout(timer);
       queue.stop();
     },

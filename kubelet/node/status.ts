@@ -33,7 +33,7 @@ const OS_IMAGE = "mockube";
 type ReportedCondition = Required<Pick<NodeCondition, "type" | "status" | "reason" | "message">>;
 
 /** Conditions of a healthy node, Ready last. Source: pkg/kubelet/nodestatus/setters.go. */
-const HEALTHY: readonly ReportedCondition[] = [
+const HEALTHY_CONDITIONS: readonly ReportedCondition[] = [
   {
     type: "MemoryPressure",
     status: "False",
@@ -129,8 +129,8 @@ const transitionTime = (previous: NodeCondition | undefined, status: string, now
 
 /** Returns the conditions of other clients, followed by those of a healthy kubelet. */
 function mergeHealthyConditions(oldConditions: readonly NodeCondition[], now: string): NodeCondition[] {
-  const kubeletTypes = new Set(HEALTHY.map(({ type }) => type));
-  const kubeletConditions = HEALTHY.map(({ type, status, reason, message }) => {
+  const kubeletTypes = new Set(HEALTHY_CONDITIONS.map(({ type }) => type));
+  const kubeletConditions = HEALTHY_CONDITIONS.map(({ type, status, reason, message }) => {
     const previous = oldConditions.find((condition) => condition.type === type);
     const lastTransitionTime = transitionTime(previous, status, now);
     return { type, status, lastHeartbeatTime: now, lastTransitionTime, reason, message };
@@ -233,7 +233,7 @@ export const isUnderPressure = (node: Node): boolean => {
 
 /** The conditions that a running kubelet reports, MemoryPressure first. */
 const reportedConditions = (hasMemoryPressure: boolean): ReportedCondition[] =>
-  HEALTHY.map(({ type, status, reason, message }) =>
+  HEALTHY_CONDITIONS.map(({ type, status, reason, message }) =>
     hasMemoryPressure && type === "MemoryPressure" ? { type, ...UNDER_PRESSURE } : { type, status, reason, message },
   );
 

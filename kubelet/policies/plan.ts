@@ -98,10 +98,10 @@ function allows({ metadata, spec = {} }: NetworkPolicy, direction: Direction, at
     direction === "Ingress"
       ? spec.ingress?.map(({ from, ports }) => ({ peers: from, ports }))
       : spec.egress?.map(({ to, ports }) => ({ peers: to, ports }));
-  const other = remotePeerOf(attempt, direction);
+  const remotePeer = remotePeerOf(attempt, direction);
   return (rules ?? []).some(
     ({ peers = [], ports = [] }) =>
-      (peers.length === 0 || peers.some((peer) => matchesPeer(peer, metadata.namespace ?? "", other))) &&
+      (peers.length === 0 || peers.some((peer) => matchesPeer(peer, metadata.namespace ?? "", remotePeer))) &&
       (ports.length === 0 || ports.some((port) => matchesPort(port, attempt))),
   );
 }
@@ -114,12 +114,13 @@ function findDenial(
   const { pod } = direction === "Egress" ? attempt.from : attempt.to;
   if (!pod || pod.nodeAddress === remotePeerOf(attempt, direction).address) return undefined;
 
-  const selecting = policiesIn(pod.namespace).filter(
+  const selectingPolicies = policiesIn(pod.namespace).filter(
     ({ spec = {} }) => appliesTo(spec, direction) && matchesLabelSelector(spec.podSelector ?? {}, pod.labels),
   );
-  const isAllowed = selecting.length === 0 || selecting.some((policy) => allows(policy, direction, attempt));
+  const isAllowed =
+    selectingPolicies.length === 0 || selectingPolicies.some((policy) => allows(policy, direction, attempt));
   if (isAllowed) return undefined;
-  return { direction, pod, policies: selecting.map(({ metadata }) => metadata.name ?? "") };
+  return { direction, pod, policies: selectingPolicies.map(({ metadata }) => metadata.name ?? "") };
 }
 
 /**

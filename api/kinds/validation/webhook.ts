@@ -6,14 +6,15 @@ import { parseURL } from "../../machinery/url.js";
 import { knownReviewVersion, REVIEW_VERSIONS } from "../reviews.js";
 import type { WebhookClientConfig } from "../schema/api/admissionregistration.v1.js";
 
-const FORM = "; desired format: https://host[/path]";
+const FORMAT_HINT = "; desired format: https://host[/path]";
 
 function validateWebhookURL(path: string, text: string): FieldError[] {
   const url = parseURL(text);
-  if ("error" in url) return [required(path, `url must be a valid URL: ${url.error}${FORM}`)];
+  if ("error" in url) return [required(path, `url must be a valid URL: ${url.error}${FORMAT_HINT}`)];
   const errors: FieldError[] = [];
-  if (url.scheme !== "https") errors.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORM}`));
-  if (url.host === "") errors.push(invalid(path, url.host, `host must be specified${FORM}`));
+  if (url.scheme !== "https")
+    errors.push(invalid(path, url.scheme, `'https' is the only allowed URL scheme${FORMAT_HINT}`));
+  if (url.host === "") errors.push(invalid(path, url.host, `host must be specified${FORMAT_HINT}`));
   if (url.user !== undefined) errors.push(invalid(path, url.user, "user information is not permitted in the URL"));
   if (url.fragment !== "") errors.push(invalid(path, url.fragment, "fragments are not permitted in the URL"));
   if (url.query !== "") errors.push(invalid(path, url.query, "query parameters are not permitted in the URL"));
@@ -24,10 +25,10 @@ function validateServicePath(path: string, urlPath: string): FieldError[] {
   if (urlPath === "/" || urlPath === "") return [];
   if (urlPath === "//") return [invalid(path, urlPath, "segment[0] may not be empty")];
   const errors = urlPath.startsWith("/") ? [] : [invalid(path, urlPath, "must start with a '/'")];
-  const steps = urlPath.slice(1).replace(/\/$/, "").split("/");
-  for (const [i, step] of steps.entries()) {
-    if (step === "") errors.push(invalid(path, urlPath, `segment[${i}] may not be empty`));
-    else for (const text of isDNS1123Subdomain(step)) errors.push(invalid(path, urlPath, `segment[${i}]: ${text}`));
+  const segments = urlPath.slice(1).replace(/\/$/, "").split("/");
+  for (const [i, segment] of segments.entries()) {
+    if (segment === "") errors.push(invalid(path, urlPath, `segment[${i}] may not be empty`));
+    else for (const text of isDNS1123Subdomain(segment)) errors.push(invalid(path, urlPath, `segment[${i}]: ${text}`));
   }
   return errors;
 }
@@ -52,9 +53,9 @@ export function validateReviewVersions(
   versions: readonly string[],
   requiresKnownVersion: boolean,
   path: string,
-  missing = "",
+  emptyListDetail = "",
 ): FieldError[] {
-  if (versions.length === 0) return [required(path, missing)];
+  if (versions.length === 0) return [required(path, emptyListDetail)];
   const isDuplicate = repeats(versions);
   const errors = versions.flatMap((version, i) =>
     isDuplicate[i]

@@ -74,7 +74,7 @@ async function rejectRequest(process: Process, message: string): Promise<WebResp
   return httpError(message, 400);
 }
 
-async function convert(process: Process, contentType: string, body: string): Promise<WebResponse> {
+async function handleConversionRequest(process: Process, contentType: string, body: string): Promise<WebResponse> {
   if (contentType !== "application/json")
     return rejectRequest(process, `invalid Content-Type header \`${contentType}\``);
 
@@ -110,7 +110,7 @@ export const crdConversionWebhook: AgnhostCommand = async (process, args) => {
     if (path !== "/crdconvert") return notFound();
     const text = body.toString();
     if (flags.v >= 2) await log(child, `handling request: ${text}`, "I", "framework.go:135");
-    return convert(child, headers["content-type"] ?? "", text);
+    return handleConversionRequest(child, headers["content-type"] ?? "", text);
   };
   return serve(process, [[flags.port, handleRequest, identity]]);
 };

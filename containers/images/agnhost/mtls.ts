@@ -75,9 +75,9 @@ const echoIdentity =
       return UNAUTHENTICATED;
     }
 
-    const uri = tryParseCertificate(peerCertificates[0])?.names.uri ?? [];
-    if (uri.length === 1) return textResponse(200, `Client Identity: ${uri[0]}`);
-    await log(process, `SPIFFE client certificate did not have 1 URI SAN, count: ${uri.length}`);
+    const uris = tryParseCertificate(peerCertificates[0])?.names.uri ?? [];
+    if (uris.length === 1) return textResponse(200, `Client Identity: ${uris[0]}`);
+    await log(process, `SPIFFE client certificate did not have 1 URI SAN, count: ${uris.length}`);
     return textResponse(401, "Malformed SPIFFE certificate\n");
   };
 

@@ -103,11 +103,11 @@ export const serveHostname: AgnhostCommand = async (process, args) => {
     await log(child, `HTTP request from ${from}`);
     return createTextResponse(hostname, 200, flags.close ? { Connection: "close" } : {});
   };
-  const close = flags.tcp ? network.listen(flags.port, (connection) => connection.end(hostname)) : undefined;
-  const udp = flags.udp
+  const closeTcpListener = flags.tcp ? network.listen(flags.port, (connection) => connection.end(hostname)) : undefined;
+  const udpSocket = flags.udp
     ? network.bind(flags.port, (_, { address, port }) => {
         log(process, `UDP request from ${address}:${port}`).catch(() => {});
-        void udp?.send(Buffer.from(hostname), address, port);
+        void udpSocket?.send(Buffer.from(hostname), address, port);
       })
     : undefined;
 
@@ -115,8 +115,8 @@ export const serveHostname: AgnhostCommand = async (process, args) => {
     await log(process, `Serving on port ${flags.port}.\n`);
     return await serve(process, flags.http ? [[flags.port, handleRequest]] : [], () => waitForPodDeletion(process));
   } finally {
-    close?.();
-    udp?.close();
+    closeTcpListener?.();
+    udpSocket?.close();
   }
 };
 

@@ -10,13 +10,17 @@ import { log } from "../go/log.js";
 import { fetchPage, type WebPage } from "../web/client.js";
 import type { AgnhostCommand } from "./servers.js";
 
-const FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
+const SERVICE_ACCOUNT_FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-const read = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString().trim();
+const readTrimmedText = ({ files }: Process, path: string): string => Buffer.from(files.read(path)).toString().trim();
 
 /** Sends a request with the pod's token and CA. They are read each time, because tokens are rotated. */
-function fetchWithToken(process: Process, url: string, token = read(process, `${FOLDER}/token`)): Promise<WebPage> {
-  const trust = { ca: process.files.read(`${FOLDER}/ca.crt`) };
+function fetchWithToken(
+  process: Process,
+  url: string,
+  token = readTrimmedText(process, `${SERVICE_ACCOUNT_FOLDER}/token`),
+): Promise<WebPage> {
+  const trust = { ca: process.files.read(`${SERVICE_ACCOUNT_FOLDER}/ca.crt`) };
   return fetchPage(process, new URL(url), { trust, headers: [["Authorization", `Bearer ${token}`]] });
 }
 
@@ -37,7 +41,7 @@ export const inClusterClient: AgnhostCommand = async (process, args) => {
     await process.sleep(flags["poll-interval"] * 1000);
     await logLine("calling /healthz");
     try {
-      const token = read(process, `${FOLDER}/token`);
+      const token = readTrimmedText(process, `${SERVICE_ACCOUNT_FOLDER}/token`);
       await logLine(`authz_header=${createHash("sha256").update(`salt|Bearer ${token}`).digest("base64url")}`);
       const { status, text } = await fetchFromApi(process, "/healthz", token);
       if (status >= 300) throw new Error(text);
@@ -74,7 +78,7 @@ async function fetchSigningKeys(process: Process, iss: string): Promise<IssuerSi
 }
 
 /** Verifies a token against its issuer's discovery documents, as go-oidc does. Throws an error with the reason. */
-async function validate(process: Process, token: string, audience: string): Promise<void> {
+async function validateToken(process: Process, token: string, audience: string): Promise<void> {
   const [head, body, signature] = token.split(".");
   const { iss, aud, exp } = decodeJwtPart<AccountClaims>(body);
   const { alg, kid } = decodeJwtPart<{ alg: string; kid: string }>(head);
@@ -99,11 +103,11 @@ async function validate(process: Process, token: string, audience: string): Prom
 
 export const issuerDiscovery: AgnhostCommand = async (process, args) => {
   const { flags } = readFlags(args, { "token-path": "", audience: "" });
-  const token = read(process, flags["token-path"]);
+  const token = readTrimmedText(process, flags["token-path"]);
   await log(process, "OK: Got token");
   await log(process, "validating with in-cluster discovery");
   try {
-    await validate(process, token, flags.audience);
+    await validateToken(process, token, flags.audience);
     return 0;
   } catch (error) {
     if (error instanceof ProcessEnded) throw error;

@@ -22,11 +22,13 @@ const TITLES: Readonly<Record<number, string>> = {
 };
 
 /** The reason phrases of internal status codes, which clients receive as 400. */
-const REASONS: Readonly<Record<number, string>> = { 497: "The plain HTTP request was sent to HTTPS port" };
+const INTERNAL_STATUS_REASONS: Readonly<Record<number, string>> = {
+  497: "The plain HTTP request was sent to HTTPS port",
+};
 
 /** Returns nginx's built-in page for a status, or an empty string if it has none. */
 export function defaultStatusPage(status: number, server: string): string {
-  const reason = REASONS[status];
+  const reason = INTERNAL_STATUS_REASONS[status];
   const clientStatus = reason ? 400 : status;
   const title = TITLES[clientStatus];
   if (title === undefined) return "";

@@ -144,11 +144,11 @@ export function selectLocation({ locations }: NginxSite, path: string): NginxLoc
   const exact = locations.find((location) => location.kind === "exact" && location.path === path);
   if (exact) return exact;
 
-  let longest: NginxLocation | undefined;
+  let longestPrefix: NginxLocation | undefined;
   for (const location of locations) {
     if (location.kind !== "prefix" || !path.startsWith(location.path)) continue;
-    if (!longest || location.path.length > longest.path.length) longest = location;
+    if (!longestPrefix || location.path.length > longestPrefix.path.length) longestPrefix = location;
   }
-  if (longest?.isFinal) return longest;
-  return locations.find((location) => location.regex?.test(path)) ?? longest;
+  if (longestPrefix?.isFinal) return longestPrefix;
+  return locations.find((location) => location.regex?.test(path)) ?? longestPrefix;
 }

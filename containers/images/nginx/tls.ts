@@ -38,20 +38,20 @@ function assertAcceptedByOpenSsl(identity: Partial<TlsIdentity>, operation: stri
 }
 
 function loadPemFile(files: ProcessFiles, part: "cert" | "key", path: string): Uint8Array {
-  const operation = `cannot load ${PART_LABELS[part]} "${path}": `;
-  let text: Uint8Array;
+  const errorPrefix = `cannot load ${PART_LABELS[part]} "${path}": `;
+  let pem: Uint8Array;
   try {
     // Treat a directory as an empty file, because opening it succeeds but yields no data.
-    text = files.kind(path) === "directory" ? new Uint8Array() : files.read(path);
+    pem = files.kind(path) === "directory" ? new Uint8Array() : files.read(path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     const { systemCode, bioError } = OPEN_ERRORS[error.code] ?? OPEN_ERRORS.EACCES;
     throw new NginxConfigError(
-      `${operation}BIO_new_file() failed (SSL: error:${systemCode}:system library::${error.message}:calling fopen(${path}, r) ${bioError})`,
+      `${errorPrefix}BIO_new_file() failed (SSL: error:${systemCode}:system library::${error.message}:calling fopen(${path}, r) ${bioError})`,
     );
   }
-  assertAcceptedByOpenSsl({ [part]: text }, `${operation}${PEM_READ_FUNCTIONS[part]}()`);
-  return text;
+  assertAcceptedByOpenSsl({ [part]: pem }, `${errorPrefix}${PEM_READ_FUNCTIONS[part]}()`);
+  return pem;
 }
 
 /** Relative paths are resolved against the configuration folder. */
@@ -61,13 +61,13 @@ const resolvePath = (path: string): string => (path.startsWith("/") ? path : `/e
 function loadSiteIdentity(files: ProcessFiles, site: NginxSite): TlsIdentity | undefined {
   const configuredPaths = (directive: string): string[] =>
     effectiveDirectives(site, undefined, directive).map(({ args }) => resolvePath(args[0] ?? ""));
-  const certs = configuredPaths("ssl_certificate");
-  const keys = configuredPaths("ssl_certificate_key");
-  if (keys.length < certs.length)
-    throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certs.at(-1)}"`);
-  const identities = certs.map((path, i): TlsIdentity => {
-    const identity = { cert: loadPemFile(files, "cert", path), key: loadPemFile(files, "key", keys[i]) };
-    assertAcceptedByOpenSsl(identity, `SSL_CTX_use_PrivateKey("${keys[i]}")`);
+  const certPaths = configuredPaths("ssl_certificate");
+  const keyPaths = configuredPaths("ssl_certificate_key");
+  if (keyPaths.length < certPaths.length)
+    throw new NginxConfigError(`no "ssl_certificate_key" is defined for certificate "${certPaths.at(-1)}"`);
+  const identities = certPaths.map((path, i): TlsIdentity => {
+    const identity = { cert: loadPemFile(files, "cert", path), key: loadPemFile(files, "key", keyPaths[i]) };
+    assertAcceptedByOpenSsl(identity, `SSL_CTX_use_PrivateKey("${keyPaths[i]}")`);
     return identity;
   });
   return identities[0];

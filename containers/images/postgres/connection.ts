@@ -43,8 +43,8 @@ export function resolveTarget({ env, files }: Process, options: CommandOptions):
   // The operands are the database and then the user. With `-d`, the first operand is the user.
   const operands = [...options.rest];
   const parameters = parseConnection(options.value("d") ?? operands.shift() ?? env.get("PGDATABASE") ?? "");
-  const account = readUsers(files).find(({ id }) => id === files.user.uid)?.name;
-  const user = parameters.user || options.value("U") || operands[0] || env.get("PGUSER") || account || "postgres";
+  const osUserName = readUsers(files).find(({ id }) => id === files.user.uid)?.name;
+  const user = parameters.user || options.value("U") || operands[0] || env.get("PGUSER") || osUserName || "postgres";
   return {
     host: parameters.host || options.value("h") || env.get("PGHOST") || POSTGRES_SOCKETS,
     port: Number(parameters.port || options.value("p") || env.get("PGPORT") || POSTGRES_PORT),

@@ -16,7 +16,7 @@ export const fullVersion = (build: PostgresBuild): string =>
     ? `PostgreSQL ${build.version} on x86_64-pc-linux-musl, compiled by gcc (Alpine 15.2.0) 15.2.0, 64-bit`
     : `PostgreSQL ${build.version} (Debian ${build.version}-1.pgdg13+1) on x86_64-pc-linux-gnu, compiled by gcc (Debian 14.2.0-19) 14.2.0, 64-bit`;
 
-export const NO_PASSWORD = `Error: Database is uninitialized and superuser password is not specified.
+export const NO_PASSWORD_ERROR = `Error: Database is uninitialized and superuser password is not specified.
        You must specify POSTGRES_PASSWORD to a non-empty value for the
        superuser. For example, "-e POSTGRES_PASSWORD=password" on "docker run".
 
@@ -61,7 +61,7 @@ Success. You can now start the database server using:
 }
 
 /** Formats initdb's error for a data directory that is not empty. Source: initdb.c, warn_on_mount_point. */
-export function notEmpty(dataDir: string, names: readonly string[]): string {
+export function dataDirNotEmptyError(dataDir: string, names: readonly string[]): string {
   const isMountPoint = names.every((name) => name === "lost+found" || name[0] === ".");
   const entry = names.includes("lost+found") ? "lost+found directory" : "dot-prefixed/invisible file";
   const advice = isMountPoint
@@ -72,7 +72,7 @@ Create a subdirectory under the mount point.`
   return `initdb: error: directory "${dataDir}" exists but is not empty\n${advice}\n`;
 }
 
-export const oldLayout = (
+export const oldDataLayoutError = (
   oldDataDirs: readonly string[],
 ): string => `Error: in 18+, these Docker images are configured to store database data in a
        format which is compatible with "pg_ctlcluster" (specifically, using

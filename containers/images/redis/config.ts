@@ -50,7 +50,7 @@ const DEFAULTS: Readonly<Record<string, string>> = {
  * Settings that are stored but have no effect. A value that matches the pattern is not reported as ignored, because the
  * simulated server already behaves that way.
  */
-const ONLY_STORED: Readonly<Record<string, RegExp>> = {
+const SETTINGS_WITHOUT_EFFECT: Readonly<Record<string, RegExp>> = {
   bind: /\*|0\.0\.0\.0/,
   maxclients: /^10000$/,
   "protected-mode": /^no$/,
@@ -104,9 +104,10 @@ export class RedisConfig {
   }
 
   /** Returns the names of the settings that the user set but that are not simulated. */
-  ignored(): string[] {
+  ignoredSettings(): string[] {
     const isIgnored = (name: string): boolean =>
-      !Object.hasOwn(DEFAULTS, name) || (Object.hasOwn(ONLY_STORED, name) && !ONLY_STORED[name].test(this.get(name)));
+      !Object.hasOwn(DEFAULTS, name) ||
+      (Object.hasOwn(SETTINGS_WITHOUT_EFFECT, name) && !SETTINGS_WITHOUT_EFFECT[name].test(this.get(name)));
     return [...this.explicitNames].filter(isIgnored);
   }
 

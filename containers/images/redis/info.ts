@@ -43,7 +43,7 @@ function masterLinkFields({ link, stream, process, config }: RedisServer): InfoS
 
 function replication(server: RedisServer): InfoSection {
   const { stream, replicas } = server;
-  const replicaFields = masterLinkFields(server);
+  const linkFields = masterLinkFields(server);
   const replicaEntries = replicas
     .list()
     .map(({ session, port, acknowledged }, i) => [
@@ -51,8 +51,8 @@ function replication(server: RedisServer): InfoSection {
       `ip=${session.host},port=${port},state=online,offset=${acknowledged},lag=0`,
     ]);
   return {
-    role: replicaFields ? "slave" : "master",
-    ...replicaFields,
+    role: linkFields ? "slave" : "master",
+    ...linkFields,
     connected_slaves: replicaEntries.length,
     ...Object.fromEntries(replicaEntries),
     master_failover_state: "no-failover",
@@ -128,12 +128,12 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
   },
 };
 
-const ALL = /^(?:all|default|everything)$/i;
+const ALL_SECTIONS = /^(?:all|default|everything)$/i;
 
 /** Builds the `INFO` reply for the named sections, or for all sections if none is named. */
 export function info(server: RedisServer, names: readonly string[]): string {
   const isSelected = (section: string): boolean =>
-    names.length === 0 || names.some((name) => ALL.test(name) || name.toLowerCase() === section.toLowerCase());
+    names.length === 0 || names.some((name) => ALL_SECTIONS.test(name) || name.toLowerCase() === section.toLowerCase());
   const shown = Object.entries(SECTIONS).flatMap(([section, getFields]) => {
     if (!isSelected(section)) return [];
     const lines = Object.entries(getFields(server)).map(([name, value]) => `${name}:${value}\r\n`);

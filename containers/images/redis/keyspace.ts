@@ -82,14 +82,14 @@ export class RedisKeyspace {
     throw new RedisError(WRONG_TYPE);
   }
 
-  text(key: string): string | undefined {
+  getString(key: string): string | undefined {
     const data = this.find(key)?.data;
     if (data === undefined || typeof data === "string") return data;
     throw new RedisError(WRONG_TYPE);
   }
 
-  list = (key: string): string[] | undefined => this.getTyped(key, Array<string>);
-  set = (key: string): Set<string> | undefined => this.getTyped(key, Set<string>);
+  getList = (key: string): string[] | undefined => this.getTyped(key, Array<string>);
+  getSet = (key: string): Set<string> | undefined => this.getTyped(key, Set<string>);
   hash = (key: string): Hash | undefined => this.getTyped(key, Hash);
   scores = (key: string): Scores | undefined => this.getTyped(key, Scores);
 

@@ -28,7 +28,7 @@ export interface Template {
   readonly fallthrough: readonly string[];
 }
 
-const ANY = 255;
+const TYPE_ANY = 255;
 
 const servfail = (error?: string): DnsAnswer => emptyAnswer(RCODE.SERVFAIL, { error, by: "template" });
 
@@ -41,7 +41,7 @@ function findLongestZone(name: string, zones: readonly string[]): string | undef
 }
 
 const appliesTo = (rule: Template, question: DnsQuestion): boolean =>
-  (rule.type === ANY || question.type === ANY || rule.type === question.type) &&
+  (rule.type === TYPE_ANY || question.type === TYPE_ANY || rule.type === question.type) &&
   (rule.class === CLASS_ANY || question.class === CLASS_ANY || rule.class === question.class);
 
 /** Builds the template's variables from the first pattern that matches the queried name. */
@@ -64,7 +64,7 @@ function matchTemplate(
       Match,
       Group: Object.fromEntries([...Match.map((value, i) => [String(i), value] as const), ...named]),
       Class: className(queryClass === CLASS_ANY ? ruleClass : queryClass),
-      Type: typeName(queryType === ANY ? type : queryType),
+      Type: typeName(queryType === TYPE_ANY ? type : queryType),
       Remote: request.peer.address,
       Question: { Name: `${request.question.labels.join(".")}.` },
     };

@@ -9,8 +9,8 @@ import { classNumber, typeNumber } from "../../wire/types.js";
 import { type Template, template } from "./serve.js";
 import { type AnswerTemplate, parseTemplate, type TemplateContext } from "./text.js";
 
-const MAX_REGEXP = 10_000;
-const UNSUPPORTED: readonly string[] = ["ederror", "var", "expr"];
+const MAX_REGEXP_LENGTH = 10_000;
+const UNSUPPORTED_PROPERTIES: readonly string[] = ["ederror", "var", "expr"];
 
 const parseAnswerTemplates = (property: CorefileDirective): AnswerTemplate[] =>
   requiredArgs(property).map((text) => {
@@ -23,8 +23,8 @@ const parseAnswerTemplates = (property: CorefileDirective): AnswerTemplate[] =>
 
 const parsePatterns = (property: CorefileDirective): Template["patterns"] =>
   requiredArgs(property).map((patternText) => {
-    if (patternText.length > MAX_REGEXP)
-      throw new CorefileError(property.line, `regex pattern too long: ${patternText.length} > ${MAX_REGEXP}`);
+    if (patternText.length > MAX_REGEXP_LENGTH)
+      throw new CorefileError(property.line, `regex pattern too long: ${patternText.length} > ${MAX_REGEXP_LENGTH}`);
     try {
       return { pattern: compileGoRegexp(patternText, property.line), source: patternText };
     } catch (error) {
@@ -53,7 +53,7 @@ const PROPERTIES: PropertyReaders<Template> = {
 };
 
 const propertyError = (property: CorefileDirective): CorefileError =>
-  UNSUPPORTED.includes(property.name)
+  UNSUPPORTED_PROPERTIES.includes(property.name)
     ? new CorefileError(property.line, `${property.name} is not supported`)
     : argError(property);
 

@@ -23,7 +23,7 @@ import { ENTIRE_VALUE, type FieldUsage } from "./uses.js";
 /** Converts a value. A conversion error is returned as a value, so it surfaces only if an expression reads it. */
 type ValueReader = (value: CelValue) => CelValue | CelError;
 
-const DAY = 86_400_000_000_000n;
+const DAY_NS = 86_400_000_000_000n;
 /**
  * The units of a duration. A word names a unit if it is one of its symbols, or starts with its prefix, as `seconds`
  * does.
@@ -35,8 +35,8 @@ const UNITS: readonly { readonly symbols: readonly string[]; readonly prefix: st
   { symbols: ["s"], prefix: "sec", ns: 1_000_000_000n },
   { symbols: ["m"], prefix: "min", ns: 60_000_000_000n },
   { symbols: ["h", "hr"], prefix: "hour", ns: 3_600_000_000_000n },
-  { symbols: ["d"], prefix: "day", ns: DAY },
-  { symbols: ["w", "wk"], prefix: "week", ns: 7n * DAY },
+  { symbols: ["d"], prefix: "day", ns: DAY_NS },
+  { symbols: ["w", "wk"], prefix: "week", ns: 7n * DAY_NS },
 ];
 
 const COUNT_AND_UNIT = /(\d+)[\t\n\f\r ]*([A-Za-z\u00b5]+)/g;

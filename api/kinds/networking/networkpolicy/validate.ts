@@ -13,7 +13,7 @@ import type {
 import { validateKubeObjectMetaUpdate, validateLabelSelector } from "../../validation/metadata.js";
 
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];
-const TYPES = ["Ingress", "Egress"];
+const POLICY_TYPES = ["Ingress", "Egress"];
 
 /** Options that let an update keep invalid values of the stored policy. */
 interface NetworkPolicyValidationOptions {
@@ -110,10 +110,10 @@ const rulesOf = (spec: Partial<NetworkPolicySpec> | undefined): NetworkPolicyRul
 ];
 
 function validatePolicyTypes(types: readonly string[]): FieldError[] {
-  if (types.length > TYPES.length)
+  if (types.length > POLICY_TYPES.length)
     return [invalid("spec.policyTypes", types, "may not specify more than two policyTypes")];
   return types.flatMap((type, i) =>
-    TYPES.includes(type) ? [] : [notSupported(`spec.policyTypes[${i}]`, type, TYPES)],
+    POLICY_TYPES.includes(type) ? [] : [notSupported(`spec.policyTypes[${i}]`, type, POLICY_TYPES)],
   );
 }
 

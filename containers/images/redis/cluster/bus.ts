@@ -53,7 +53,7 @@ export class ClusterBus implements PeerHandler {
     const announcedAddress = {
       host: announceSetting("ip") || process.machine.network.address,
       port: Number(announceSetting("port")) || Number(config.get("port")),
-      busPort: Number(announceSetting("bus-port")) || this.port,
+      busPort: Number(announceSetting("bus-port")) || this.busPort,
       hostname: announceSetting("hostname"),
     };
 
@@ -94,7 +94,7 @@ export class ClusterBus implements PeerHandler {
     this.view.updateNode(myId, { vote: { epoch: stored.lastVote, id: "" } });
   }
 
-  private get port(): number {
+  private get busPort(): number {
     const { config } = this.server;
     return Number(config.get("cluster-port")) || Number(config.get("port")) + BUS_PORT_OFFSET;
   }
@@ -116,7 +116,7 @@ export class ClusterBus implements PeerHandler {
 
   /** Listens until the returned function is called. Throws SystemError EADDRINUSE. */
   open(): () => void {
-    const close = acceptConnections(this.server.process, this.port, (connection) => this.links.accept(connection));
+    const close = acceptConnections(this.server.process, this.busPort, (connection) => this.links.accept(connection));
     this.onChange();
     return () => {
       this.isClosed = true;

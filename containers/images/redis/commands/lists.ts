@@ -24,7 +24,7 @@ function parseListEnd(word: string): ListEnd {
 }
 
 function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly string[]): number {
-  const list = db.list(key) ?? db.createCollection<string[]>(key, []);
+  const list = db.getList(key) ?? db.createCollection<string[]>(key, []);
   if (end === "RIGHT") {
     for (const value of values) list.push(value);
   } else if (values.length <= MAX_SPREAD_ARGUMENTS) {
@@ -40,7 +40,7 @@ function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly str
 }
 
 function pop(db: RedisKeyspace, key: string, end: ListEnd): string | null {
-  const list = db.list(key);
+  const list = db.getList(key);
   const value = end === "LEFT" ? list?.shift() : list?.pop();
   if (value === undefined) return null;
   db.recordChange(key, -estimateBytes([value]));
@@ -50,7 +50,7 @@ function pop(db: RedisKeyspace, key: string, end: ListEnd): string | null {
 const pushCommand =
   (end: ListEnd, { requiresExisting = false } = {}): RedisHandler =>
   ({ db }, key, ...values) =>
-    requiresExisting && !db.list(key) ? 0 : push(db, key, end, values);
+    requiresExisting && !db.getList(key) ? 0 : push(db, key, end, values);
 
 const popCommand =
   (end: ListEnd): RedisHandler =>
@@ -58,14 +58,14 @@ const popCommand =
     if (args.length === 0) return pop(db, key, end);
     const count = parseInteger(args[0], "ERR value is out of range, must be positive");
     if (count < 0 || args.length > 1) throw new RedisError("ERR value is out of range, must be positive");
-    const length = db.list(key)?.length;
+    const length = db.getList(key)?.length;
     return length === undefined ? null : Array.from({ length: Math.min(count, length) }, () => pop(db, key, end));
   };
 
 function move({ db }: RedisCall, from: string, to: string, fromEnd: ListEnd, toEnd: ListEnd): string | null {
   // This lookup throws WRONGTYPE if the destination is not a list. Do it first, so that the source stays unchanged in
   // that case.
-  db.list(to);
+  db.getList(to);
   const value = pop(db, from, fromEnd);
   if (value !== null) push(db, to, toEnd, [value]);
   return value;
@@ -78,7 +78,7 @@ const blockingPop =
     const seconds = parseDouble(args.pop() ?? "", "ERR timeout is not a float or out of range");
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
     return server.blockedClients.block(session, seconds * 1000, () => {
-      const key = args.find((candidate) => db.list(candidate));
+      const key = args.find((candidate) => db.getList(candidate));
       if (key === undefined) return undefined;
       const value = server.run(session, [end === "LEFT" ? "LPOP" : "RPOP", key]) as RedisReply;
       return [key, value];
@@ -90,7 +90,7 @@ const blockingPop =
  * tail. A count of 0 removes all matches.
  */
 function remove({ db }: RedisCall, key: string, count: string, value: string): number {
-  const list = db.list(key) ?? [];
+  const list = db.getList(key) ?? [];
   const signedCount = parseInteger(count);
   let removalsLeft = Math.abs(signedCount) || list.length;
 
@@ -113,7 +113,7 @@ function remove({ db }: RedisCall, key: string, count: string, value: string): n
 function insert({ db }: RedisCall, key: string, side: string, pivot: string, value: string): number {
   const place = side.toUpperCase();
   if (place !== "BEFORE" && place !== "AFTER") throw syntaxError();
-  const list = db.list(key);
+  const list = db.getList(key);
   if (!list) return 0;
   const pivotIndex = list.indexOf(pivot);
   if (pivotIndex < 0) return -1;
@@ -127,10 +127,10 @@ export const LISTS: CommandGroup = {
   reads: {
     "BLPOP key timeout ...": blockingPop("LEFT"),
     "BRPOP key timeout ...": blockingPop("RIGHT"),
-    "LINDEX key index": ({ db }, key, index) => db.list(key)?.at(parseInteger(index)) ?? null,
-    "LLEN key": ({ db }, key) => db.list(key)?.length ?? 0,
+    "LINDEX key index": ({ db }, key, index) => db.getList(key)?.at(parseInteger(index)) ?? null,
+    "LLEN key": ({ db }, key) => db.getList(key)?.length ?? 0,
     "LRANGE key start stop": ({ db }, key, start, stop) => {
-      const list = db.list(key) ?? [];
+      const list = db.getList(key) ?? [];
       return list.slice(...toSliceRange(list.length, start, stop));
     },
   },
@@ -143,7 +143,7 @@ export const LISTS: CommandGroup = {
     "LPUSHX key element ...": pushCommand("LEFT", { requiresExisting: true }),
     "LREM key count element": remove,
     "LSET key index element": ({ db }, key, index, element) => {
-      const list = db.list(key);
+      const list = db.getList(key);
       if (!list) throw new RedisError("ERR no such key");
       const signedIndex = parseInteger(index);
       const position = signedIndex < 0 ? signedIndex + list.length : signedIndex;
@@ -154,7 +154,7 @@ export const LISTS: CommandGroup = {
       return OK;
     },
     "LTRIM key start stop": ({ db }, key, start, stop) => {
-      const list = db.list(key);
+      const list = db.getList(key);
       if (!list) return OK;
       const [from, to] = toSliceRange(list.length, start, stop);
       const removedTail = list.splice(Math.max(from, to));

@@ -20,7 +20,7 @@ interface MigrationTarget {
  * Copies the keys to the target server with RESTORE. Stops at the first error reply and returns it. Throws
  * RedisConnectionError.
  */
-async function send(
+async function sendKeys(
   process: Process,
   { db, server }: RedisCall,
   keys: readonly string[],
@@ -60,7 +60,7 @@ async function sendInChild(
     args: ["redis-migrate"],
     async program(process) {
       try {
-        error = await send(process, call, keys, target);
+        error = await sendKeys(process, call, keys, target);
       } catch (problem) {
         if (!(problem instanceof RedisConnectionError)) throw problem;
       }
@@ -109,10 +109,10 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
 }
 
 /** Parses the payload of RESTORE, which is an RDB file with exactly one key. */
-function parsePayload(value: string): RdbRecord {
+function parsePayload(payload: string): RdbRecord {
   const records: RdbRecord[] = [];
   try {
-    parseRdb(value, (record) => records.push(record));
+    parseRdb(payload, (record) => records.push(record));
   } catch (error) {
     if (!(error instanceof RdbError)) throw error;
   }
@@ -120,11 +120,11 @@ function parsePayload(value: string): RdbRecord {
   return records[0];
 }
 
-export function restore({ db }: RedisCall, key: string, ttl: string, value: string, ...words: string[]): RedisReply {
+export function restore({ db }: RedisCall, key: string, ttl: string, payload: string, ...words: string[]): RedisReply {
   const options = parseCommandOptions(words, { REPLACE: 0, ABSTTL: 0 });
   if (db.find(key) && !options.has("REPLACE")) throw new RedisError("BUSYKEY Target key name already exists.");
 
-  const { data, until: expiryInPayload } = parsePayload(value);
+  const { data, until: expiryInPayload } = parsePayload(payload);
   const time = parseInteger(ttl);
   if (time === 0) db.put(key, data, expiryInPayload);
   else db.put(key, data, options.has("ABSTTL") ? time : db.now() + time);

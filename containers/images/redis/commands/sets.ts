@@ -8,7 +8,7 @@ const MAX_RANDOM_MEMBERS = 1_000_000;
 const FINAL_CURSOR = "0";
 
 function add(db: RedisKeyspace, key: string, members: readonly string[]): number {
-  const set = db.set(key) ?? db.createCollection(key, new Set<string>());
+  const set = db.getSet(key) ?? db.createCollection(key, new Set<string>());
   const before = set.size;
   for (const member of members) {
     if (set.has(member)) continue;
@@ -19,7 +19,7 @@ function add(db: RedisKeyspace, key: string, members: readonly string[]): number
 }
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
-  const set = db.set(key);
+  const set = db.getSet(key);
   const removed: string[] = [];
   for (const member of members) {
     const wasMember = set?.delete(member);
@@ -43,24 +43,26 @@ function randomMembers(set: ReadonlySet<string>, count: number): string[] {
   return chosen;
 }
 
-type Combine = (first: Set<string>, others: readonly Set<string>[]) => string[];
+type RedisSetOperation = (first: Set<string>, others: readonly Set<string>[]) => string[];
 
-const inter: Combine = (first, others) => [...first].filter((member) => others.every((other) => other.has(member)));
-const union: Combine = (first, others) => [...new Set([first, ...others].flatMap((set) => [...set]))];
-const diff: Combine = (first, others) => [...first].filter((member) => !others.some((other) => other.has(member)));
+const intersection: RedisSetOperation = (first, others) =>
+  [...first].filter((member) => others.every((other) => other.has(member)));
+const union: RedisSetOperation = (first, others) => [...new Set([first, ...others].flatMap((set) => [...set]))];
+const difference: RedisSetOperation = (first, others) =>
+  [...first].filter((member) => !others.some((other) => other.has(member)));
 
-const combineSets = (db: RedisKeyspace, combine: Combine, keys: readonly string[]): string[] => {
-  const [first, ...others] = keys.map((key) => db.set(key) ?? new Set<string>());
+const combineSets = (db: RedisKeyspace, combine: RedisSetOperation, keys: readonly string[]): string[] => {
+  const [first, ...others] = keys.map((key) => db.getSet(key) ?? new Set<string>());
   return combine(first, others);
 };
 
 const combineCommand =
-  (combine: Combine): RedisHandler =>
+  (combine: RedisSetOperation): RedisHandler =>
   ({ db }, ...keys) =>
     combineSets(db, combine, keys);
 
 const combineAndStoreCommand =
-  (combine: Combine): RedisHandler =>
+  (combine: RedisSetOperation): RedisHandler =>
   ({ db }, target, ...keys) => {
     const members = combineSets(db, combine, keys);
     db.drop(target);
@@ -72,7 +74,7 @@ function pop(call: RedisCall, key: string, ...args: string[]): string | null | s
   const { db } = call;
   const count = parseInteger(args[0] ?? "1");
   if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
-  const chosen = randomMembers(db.set(key) ?? new Set(), count);
+  const chosen = randomMembers(db.getSet(key) ?? new Set(), count);
   remove(db, key, chosen);
   call.propagateAs = ["SREM", key, ...chosen];
   return args.length > 0 ? chosen : (chosen[0] ?? null);
@@ -80,15 +82,15 @@ function pop(call: RedisCall, key: string, ...args: string[]): string | null | s
 
 export const SETS: CommandGroup = {
   reads: {
-    "SCARD key": ({ db }, key) => db.set(key)?.size ?? 0,
-    "SDIFF key ...": combineCommand(diff),
-    "SINTER key ...": combineCommand(inter),
-    "SISMEMBER key member": ({ db }, key, member) => Number(db.set(key)?.has(member) ?? false),
-    "SMEMBERS key": ({ db }, key) => [...(db.set(key) ?? [])],
+    "SCARD key": ({ db }, key) => db.getSet(key)?.size ?? 0,
+    "SDIFF key ...": combineCommand(difference),
+    "SINTER key ...": combineCommand(intersection),
+    "SISMEMBER key member": ({ db }, key, member) => Number(db.getSet(key)?.has(member) ?? false),
+    "SMEMBERS key": ({ db }, key) => [...(db.getSet(key) ?? [])],
     "SMISMEMBER key member ...": ({ db }, key, ...members) =>
-      members.map((member) => Number(db.set(key)?.has(member) ?? false)),
+      members.map((member) => Number(db.getSet(key)?.has(member) ?? false)),
     "SRANDMEMBER key ...": ({ db }, key, ...args) => {
-      const set = db.set(key) ?? new Set<string>();
+      const set = db.getSet(key) ?? new Set<string>();
       if (args.length === 0) return randomMembers(set, 1)[0] ?? null;
       const count = parseInteger(args[0]);
       if (count >= 0) return randomMembers(set, count);
@@ -98,18 +100,18 @@ export const SETS: CommandGroup = {
     },
     "SSCAN key cursor ...": ({ db }, key, cursor, ...args) => [
       FINAL_CURSOR,
-      [...(db.set(key) ?? [])].filter(scanFilter(cursor, args)),
+      [...(db.getSet(key) ?? [])].filter(scanFilter(cursor, args)),
     ],
     "SUNION key ...": combineCommand(union),
   },
   writes: {
     "SADD key member ...": ({ db }, key, ...members) => add(db, key, members),
-    "SDIFFSTORE destination key ...": combineAndStoreCommand(diff),
-    "SINTERSTORE destination key ...": combineAndStoreCommand(inter),
+    "SDIFFSTORE destination key ...": combineAndStoreCommand(difference),
+    "SINTERSTORE destination key ...": combineAndStoreCommand(intersection),
     "SMOVE source destination member": ({ db }, from, to, member) => {
       // This lookup throws WRONGTYPE if the destination is not a set. Do it first, so that the source stays unchanged
       // in that case.
-      db.set(to);
+      db.getSet(to);
       if (remove(db, from, [member]) === 0) return 0;
       add(db, to, [member]);
       return 1;

@@ -52,7 +52,7 @@ function set(call: RedisCall, key: string, value: string, ...args: string[]): Re
   const options = parseCommandOptions(args, { NX: 0, XX: 0, GET: 0, KEEPTTL: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
   if (options.has("NX") && options.has("XX")) throw syntaxError();
   const expiresAt = expiryOf(db, options, "set");
-  const old = options.has("GET") ? (db.text(key) ?? null) : null;
+  const old = options.has("GET") ? (db.getString(key) ?? null) : null;
 
   const exists = db.find(key) !== undefined;
   const isConditionUnmet = (options.has("NX") && exists) || (options.has("XX") && !exists);
@@ -63,7 +63,7 @@ function set(call: RedisCall, key: string, value: string, ...args: string[]): Re
 }
 
 function incrementBy(db: RedisKeyspace, key: string, by: number): RedisReply {
-  const sum = parseInteger(db.text(key) ?? "0") + by;
+  const sum = parseInteger(db.getString(key) ?? "0") + by;
   if (!Number.isSafeInteger(sum)) throw new RedisError("ERR increment or decrement would overflow");
   putKeepingExpiry(db, key, String(sum));
   return sum;
@@ -78,9 +78,9 @@ function setWithExpiry(unit: ExpiryUnit, command: string) {
 
 export const STRINGS: CommandGroup = {
   reads: {
-    "GET key": ({ db }, key) => db.text(key) ?? null,
+    "GET key": ({ db }, key) => db.getString(key) ?? null,
     "GETRANGE key start end": ({ db }, key, start, end) => {
-      const text = db.text(key) ?? "";
+      const text = db.getString(key) ?? "";
       return text.slice(...toSliceRange(text.length, start, end));
     },
     "MGET key ...": ({ db }, ...keys) =>
@@ -88,39 +88,39 @@ export const STRINGS: CommandGroup = {
         const data = db.find(key)?.data;
         return typeof data === "string" ? data : null;
       }),
-    "STRLEN key": ({ db }, key) => db.text(key)?.length ?? 0,
+    "STRLEN key": ({ db }, key) => db.getString(key)?.length ?? 0,
   },
   writes: {
     "APPEND key value": ({ db }, key, value) => {
-      const text = (db.text(key) ?? "") + value;
+      const text = (db.getString(key) ?? "") + value;
       putKeepingExpiry(db, key, text);
       return text.length;
     },
     "DECR key": ({ db }, key) => incrementBy(db, key, -1),
     "DECRBY key decrement": ({ db }, key, by) => incrementBy(db, key, -parseInteger(by)),
     "GETDEL key": ({ db }, key) => {
-      const old = db.text(key) ?? null;
+      const old = db.getString(key) ?? null;
       db.drop(key);
       return old;
     },
     "GETEX key ...": (call, key, ...args) => {
       const { db } = call;
       const options = parseCommandOptions(args, { PERSIST: 0, EX: 1, PX: 1, EXAT: 1, PXAT: 1 });
-      const old = db.text(key);
+      const old = db.getString(key);
       const expiresAt = expiryOf(db, options, "getex");
       if (old !== undefined && options.size > 0) db.expire(key, expiresAt);
       call.propagateAs = expiresAt === undefined ? ["PERSIST", key] : ["PEXPIREAT", key, String(expiresAt)];
       return old ?? null;
     },
     "GETSET key value": ({ db }, key, value) => {
-      const old = db.text(key) ?? null;
+      const old = db.getString(key) ?? null;
       db.put(key, value);
       return old;
     },
     "INCR key": ({ db }, key) => incrementBy(db, key, 1),
     "INCRBY key increment": ({ db }, key, by) => incrementBy(db, key, parseInteger(by)),
     "INCRBYFLOAT key increment": ({ db }, key, by) => {
-      const sum = formatFloat(parseDouble(db.text(key) ?? "0") + parseDouble(by));
+      const sum = formatFloat(parseDouble(db.getString(key) ?? "0") + parseDouble(by));
       putKeepingExpiry(db, key, sum);
       return sum;
     },
@@ -147,7 +147,7 @@ export const STRINGS: CommandGroup = {
       if (start < 0) throw new RedisError("ERR offset is out of range");
       if (start + value.length > MAX_VALUE_LENGTH)
         throw new RedisError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
-      const text = db.text(key) ?? "";
+      const text = db.getString(key) ?? "";
       if (value === "") return text.length;
       const padded = text.padEnd(start, "\0");
       const changed = padded.slice(0, start) + value + padded.slice(start + value.length);

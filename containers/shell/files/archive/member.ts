@@ -19,8 +19,8 @@ export interface Member {
 }
 
 export const BLOCK = 512;
-const FLAGS: Readonly<Record<MemberKind, string>> = { file: "0", directory: "5", link: "2", join: "1" };
-const KINDS: Readonly<Record<string, MemberKind>> = {
+const TYPE_FLAG_BY_KIND: Readonly<Record<MemberKind, string>> = { file: "0", directory: "5", link: "2", join: "1" };
+const KIND_BY_TYPE_FLAG: Readonly<Record<string, MemberKind>> = {
   "\0": "file",
   "0": "file",
   "1": "join",
@@ -113,7 +113,7 @@ export const encodeHeader = (member: Member): Buffer =>
   Buffer.concat([
     ...longNameBlocks(member.target, "K"),
     ...longNameBlocks(member.name, "L"),
-    encodeHeaderBlock(member, FLAGS[member.kind]),
+    encodeHeaderBlock(member, TYPE_FLAG_BY_KIND[member.kind]),
   ]);
 
 /** A raw header, before extended headers are applied. `flag` is the tar type flag. */
@@ -156,4 +156,4 @@ export function readHeader(header: Buffer): MemberHeader | undefined {
 
 /** Returns a member's type. Older archives mark a folder only by a trailing slash. */
 export const kindOf = ({ flag, name }: MemberHeader): MemberKind | undefined =>
-  name.endsWith("/") && KINDS[flag] === "file" ? "directory" : KINDS[flag];
+  name.endsWith("/") && KIND_BY_TYPE_FLAG[flag] === "file" ? "directory" : KIND_BY_TYPE_FLAG[flag];

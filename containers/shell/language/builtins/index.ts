@@ -133,17 +133,17 @@ const BASH_ONLY =
   "bind builtin caller compgen complete compopt declare dirs disown enable help mapfile popd pushd readarray shopt suspend typeset".split(
     " ",
   );
-const MISSING: Readonly<Record<Dialect, ReadonlySet<string>>> = {
+const MISSING_BY_DIALECT: Readonly<Record<Dialect, ReadonlySet<string>>> = {
   dash: new Set([...BASH_ONLY, "fc", "history", "let", "source"]),
   ash: new Set([...BASH_ONLY, "fc"]),
   bash: new Set(["chdir"]),
 };
 
 export const findBuiltin = (dialect: Dialect, name: string): ShellBuiltin | undefined =>
-  Object.hasOwn(BUILTINS, name) && !MISSING[dialect].has(name) ? BUILTINS[name] : undefined;
+  Object.hasOwn(BUILTINS, name) && !MISSING_BY_DIALECT[dialect].has(name) ? BUILTINS[name] : undefined;
 
 /** Whether any shell has this built-in command. */
 export const isBuiltin = (name: string): boolean => Object.hasOwn(BUILTINS, name);
 
 export const builtinNames = (dialect: Dialect): string[] =>
-  Object.keys(BUILTINS).filter((name) => !MISSING[dialect].has(name));
+  Object.keys(BUILTINS).filter((name) => !MISSING_BY_DIALECT[dialect].has(name));
