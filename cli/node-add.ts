@@ -95,6 +95,20 @@ async function readPoolTemplate(file: string, pool: string | undefined): Promise
   );
 }
 
+/** Derives the template from the existing nodes of a pool. Without a pool, the new nodes get the defaults. */
+function templateFromCluster(
+  pool: string | undefined,
+  poolNodes: readonly Node[],
+  allNodes: readonly Node[],
+): NodeTemplate {
+  if (pool === undefined) return { machine: {}, zones: ZONES };
+  if (poolNodes.length > 0) return templateFromNewest(poolNodes);
+  const pools = [...new Set(allNodes.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
+  throw new UserError(
+    `no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`,
+  );
+}
+
 async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const { count, pool, nodePools, capacity } = flags;
   if (capacity) {
@@ -103,24 +117,20 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
     if (problems.length > 0) throw new UserError(problems);
   }
   const fileTemplate = nodePools === undefined ? undefined : await readPoolTemplate(nodePools, pool);
+
   const api = await connect(resolveKubeconfig(command, flags));
   const { items: existing } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
   const poolNodes = existing.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
-  if (pool !== undefined && poolNodes.length === 0 && !fileTemplate) {
-    const pools = [...new Set(existing.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
-    throw new UserError(
-      `no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`,
-    );
-  }
-  const { machine, zones } =
-    fileTemplate ?? (pool === undefined ? { machine: {}, zones: ZONES } : templateFromNewest(poolNodes));
+  const { machine, zones } = fileTemplate ?? templateFromCluster(pool, poolNodes, existing);
   const nodeSpec = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
+
   const usedNames = new Set(existing.map(({ metadata }) => metadata.name));
   const nodeName = (index: number): string => `${pool ?? "node"}-${index}`;
   let nextIndex = 0;
   for (let i = 0; i < count; i++) {
     while (usedNames.has(nodeName(nextIndex)) || (await hasPods(api, nodeName(nextIndex)))) nextIndex++;
-    const node = buildNode(nodeName(nextIndex++), emptiestZone(zones, poolNodes), nodeSpec);
+    const node = buildNode(nodeName(nextIndex), emptiestZone(zones, poolNodes), nodeSpec);
+    nextIndex++;
     await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
     poolNodes.push(node);
     print(`node/${node.metadata.name} added`);

@@ -17,11 +17,15 @@ export function nodeCommand(): Command {
       "stop the kubelet on nodes; they become NotReady within a minute, and their pods are evicted five minutes later",
     )
     .argument("<name...>", "node names")
-    .action((names: string[], flags: TargetFlags, self: Command) => setStopped(self, flags, names, true));
+    .action((names: string[], flags: TargetFlags, self: Command) =>
+      setStopped(self, flags, names, { shouldStop: true }),
+    );
   const start = new Command("start")
     .description("restart the kubelet on stopped nodes; it terminates the pods that were deleted in the meantime")
     .argument("<name...>", "names of stopped nodes")
-    .action((names: string[], flags: TargetFlags, self: Command) => setStopped(self, flags, names, false));
+    .action((names: string[], flags: TargetFlags, self: Command) =>
+      setStopped(self, flags, names, { shouldStop: false }),
+    );
   const remove = new Command("remove")
     .alias("rm")
     .description("remove nodes, as a cloud provider would; controllers replace their pods within a minute")
@@ -49,35 +53,29 @@ async function setStopped(
   command: Command,
   flags: TargetFlags,
   names: readonly string[],
-  shouldStop: boolean,
+  { shouldStop }: { readonly shouldStop: boolean },
 ): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
   // Look up all nodes before changing any.
   const nodes: Node[] = [];
   for (const name of names) nodes.push(await getNode(api, name));
+
   for (const { metadata } of nodes) {
     const wasStopped = metadata.annotations?.[STOPPED] === "true";
-    if (wasStopped !== shouldStop) {
-      const patch = { metadata: { annotations: { [STOPPED]: shouldStop ? "true" : null } } };
-      await requireSuccess(
-        api.ask(
-          "PATCH",
-          `${objectPath(NODES, metadata.name)}?fieldManager=mockube`,
-          patch,
-          "application/merge-patch+json",
-        ),
-      );
+    if (wasStopped === shouldStop) {
+      print(`node/${metadata.name} ${shouldStop ? "is already stopped" : "is not stopped"}`);
+      continue;
     }
-    const changedText = shouldStop ? "stopped" : "started";
-    const unchangedText = shouldStop ? "is already stopped" : "is not stopped";
-    const outcome = wasStopped === shouldStop ? unchangedText : changedText;
-    print(`node/${metadata.name} ${outcome}`);
+    const url = `${objectPath(NODES, metadata.name)}?fieldManager=mockube`;
+    const patch = { metadata: { annotations: { [STOPPED]: shouldStop ? "true" : null } } };
+    await requireSuccess(api.ask("PATCH", url, patch, "application/merge-patch+json"));
+    print(`node/${metadata.name} ${shouldStop ? "stopped" : "started"}`);
   }
 }
 
 async function removeNodes(names: readonly string[], flags: TargetFlags, command: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
-  // look up all nodes before deleting any
+  // Look up all nodes before deleting any.
   for (const name of names) await getNode(api, name);
   for (const name of new Set(names)) {
     await requireSuccess(api.ask("DELETE", objectPath(NODES, name)));
@@ -90,9 +88,7 @@ async function getNode(api: ClusterApi, name: string): Promise<Node> {
   if (response.code === 404) {
     const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
     const names = items.map((node) => node.metadata.name ?? "");
-    throw new UserError(
-      `no node ${name}; ${names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${summarizeNames(names)}`}`,
-    );
+    throw new UserError(`no node ${name}; ${describeExistingNodes(names)}`);
   }
   const node = (await requireSuccess(Promise.resolve(response))) as Node;
   const image = node.status?.nodeInfo?.osImage;
@@ -101,6 +97,12 @@ async function getNode(api: ClusterApi, name: string): Promise<Node> {
   return node;
 }
 
-/** Formats a list of names, truncating it if it is long. */
-const summarizeNames = (names: readonly string[]): string =>
-  names.length > 5 ? `${names.slice(0, 5).join(", ")} and ${names.length - 5} more` : names.join(", ");
+const MAX_LISTED_NAMES = 5;
+
+function describeExistingNodes(names: readonly string[]): string {
+  if (names.length === 0) return "there are none";
+  if (names.length === 1) return `there is ${names[0]}`;
+  const listed = names.slice(0, MAX_LISTED_NAMES).join(", ");
+  const omittedCount = names.length - MAX_LISTED_NAMES;
+  return omittedCount > 0 ? `there are ${listed} and ${omittedCount} more` : `there are ${listed}`;
+}

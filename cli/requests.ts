@@ -61,21 +61,23 @@ async function requests(flags: RequestFlags, command: Command): Promise<void> {
 
 const READS = ["get", "list", "watch"];
 
+const hasFailed = ({ responseStatus }: AuditEvent): boolean => (responseStatus?.code ?? 0) >= 400;
+const isWrite = ({ verb, objectRef }: AuditEvent): boolean => objectRef !== undefined && !READS.includes(verb);
+
 /** Whether a request matches the client-side filters. The server filters only by resource. */
 export function matchesFilters(event: AuditEvent, flags: Omit<RequestFlags, "output" | "resource">): boolean {
-  const { verb, objectRef, responseStatus, sourceIPs, stage } = event;
+  const { objectRef, sourceIPs, stage } = event;
   // Requests from in-process controllers have no source IP.
   const isClientResourceRequest = sourceIPs !== undefined && objectRef !== undefined;
   const isInScope = flags.all ? !event.requestURI.startsWith("/mockube/") : isClientResourceRequest;
-  return (
-    isInScope &&
-    (!flags.failed || (responseStatus?.code ?? 0) >= 400) &&
-    (!flags.writes || (objectRef !== undefined && !READS.includes(verb))) &&
-    (!flags.user || userOf(event).endsWith(flags.user)) &&
-    (!flags.namespace || objectRef?.namespace === flags.namespace) &&
-    // a long-running request, such as a watch, is shown when it begins
-    (stage === "ResponseStarted" || !isLongRunning(event))
-  );
+  if (!isInScope) return false;
+
+  if (flags.failed && !hasFailed(event)) return false;
+  if (flags.writes && !isWrite(event)) return false;
+  if (flags.user && !userOf(event).endsWith(flags.user)) return false;
+  if (flags.namespace && objectRef?.namespace !== flags.namespace) return false;
+  // A long-running request, such as a watch, is shown only when it begins.
+  return stage === "ResponseStarted" || !isLongRunning(event);
 }
 
 const isLongRunning = ({ verb, objectRef }: AuditEvent): boolean =>
@@ -93,37 +95,32 @@ function describeCaller(event: AuditEvent): string {
 
 const userOf = ({ user, impersonatedUser }: AuditEvent): string => (impersonatedUser ?? user).username ?? "unknown";
 
+function describeTarget({ objectRef, requestURI }: AuditEvent): string {
+  if (!objectRef) return requestURI;
+  const { resource, name, subresource, namespace } = objectRef;
+  const path = [resource, name, subresource].filter(Boolean).join("/");
+  return namespace ? `${path} -n ${namespace}` : path;
+}
+
 /**
  * Formats a request as `12:00:01.234  201     3 ms  admin  create deployments/web -n shop`, followed by the reason if
  * it was rejected.
  */
 export function formatRequest(event: AuditEvent): readonly string[] {
-  const {
-    verb,
-    objectRef,
-    requestURI,
-    responseStatus,
-    requestObject,
-    requestReceivedTimestamp = "",
-    stageTimestamp = "",
-  } = event;
-  const code = responseStatus?.code ?? 0;
+  const { verb, responseStatus, requestObject, requestReceivedTimestamp = "", stageTimestamp = "" } = event;
+  const code = String(responseStatus?.code ?? 0);
   const durationMs = Date.parse(stageTimestamp) - Date.parse(requestReceivedTimestamp);
-  const { resource, name, subresource, namespace } = objectRef ?? {};
-  const target = objectRef
-    ? [resource, name, subresource].filter(Boolean).join("/") + (namespace ? ` -n ${namespace}` : "")
-    : requestURI;
-  const timeOfDay = requestReceivedTimestamp.slice(11, 23);
-  const line = [
+  const timeOfDay = requestReceivedTimestamp.slice("YYYY-MM-DDT".length, "YYYY-MM-DDThh:mm:ss.sss".length);
+  const columns = [
     timeOfDay,
-    (code >= 400 ? red : green)(String(code)),
+    hasFailed(event) ? red(code) : green(code),
     `${durationMs} ms`.padStart(7),
     describeCaller(event),
-    `${verb} ${target}`,
+    `${verb} ${describeTarget(event)}`,
   ];
-  const details = [
-    code >= 400 ? responseStatus?.message : undefined,
-    requestObject === undefined ? undefined : JSON.stringify(requestObject),
-  ];
-  return [line.join("  "), ...details.flatMap((text) => (text ? [`              ${text}`] : []))];
+
+  const details: string[] = [];
+  if (hasFailed(event) && responseStatus?.message) details.push(responseStatus.message);
+  if (requestObject !== undefined) details.push(JSON.stringify(requestObject));
+  return [columns.join("  "), ...details.map((text) => `              ${text}`)];
 }

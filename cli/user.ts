@@ -54,11 +54,13 @@ Examples:
 
 async function addUser(name: string, flags: AddFlags, command: Command): Promise<void> {
   if (flags.merge && flags.output !== undefined) throw new UserError("--merge and --output cannot be used together");
-  const output = flags.output ?? `${name.replace(/[^\p{L}\p{N}@._-]+/gu, "-")}.kubeconfig`;
+  const safeFileName = name.replace(/[^\p{L}\p{N}@._-]+/gu, "-");
+  const output = flags.output ?? `${safeFileName}.kubeconfig`;
   const files = resolveKubeconfig(command, flags);
   const api = await connect(files);
   // Check the output file first, so that no user is created if their kubeconfig cannot be written.
   if (!flags.merge && output !== "-") await assertReplaceable(output, name);
+
   const namespace = flags.namespace || api.namespace;
   if (flags.role !== undefined) await bindRole(api, name, flags.role, namespace);
   const query = new URLSearchParams({ name, ...(flags.for ? { for: flags.for } : {}) });
@@ -67,7 +69,9 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   const usageHint = flags.merge
     ? await mergeIntoKubeconfig(files, user, namespace)
     : await writeUserKubeconfig(output, api, user, namespace);
-  const until = user.expires.slice(0, 16).replace("T", " ");
+
+  const until = user.expires.slice(0, "YYYY-MM-DDThh:mm".length).replace("T", " ");
+  // If the kubeconfig went to stdout, keep the report out of it.
   const report = output === "-" && !flags.merge ? printStderr : print;
   report(`${name} can log in until ${until} UTC: ${usageHint}`, await describePermissions(api, user));
 }
@@ -85,7 +89,8 @@ async function bindRole(api: ClusterApi, name: string, role: string, namespace: 
     subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name }],
   };
   const response = await api.ask("POST", `${objectPath(`${RBAC}/namespaces`, namespace)}/rolebindings`, binding);
-  if (response.code !== 409) await requireSuccess(Promise.resolve(response));
+  const alreadyExists = response.code === 409;
+  if (!alreadyExists) await requireSuccess(Promise.resolve(response));
 }
 
 /** Refuses to replace a file that is not a kubeconfig of the same user. */
@@ -95,7 +100,8 @@ async function assertReplaceable(file: string, name: string): Promise<void> {
     if (error.code === "ENOENT") return "";
     throw error;
   });
-  if (text.trim() !== "" && !text.includes(`\ncurrent-context: ${JSON.stringify(contextName(name, "mockube"))}\n`))
+  const belongsToUser = text.includes(`\ncurrent-context: ${JSON.stringify(contextName(name, "mockube"))}\n`);
+  if (text.trim() !== "" && !belongsToUser)
     throw new UserError(`${file} already exists with different content: choose another file with --output, or --merge`);
 }
 
@@ -112,9 +118,12 @@ async function writeUserKubeconfig(
     user,
     namespace,
   );
-  if (file === "-") printFile(text);
-  else await writeFile(file, text, { mode: 0o600 });
-  return file === "-" ? "the kubeconfig is above" : `kubectl --kubeconfig ${quote(path.normalize(file))}`;
+  if (file === "-") {
+    printFile(text);
+    return "the kubeconfig is above";
+  }
+  await writeFile(file, text, { mode: 0o600 });
+  return `kubectl --kubeconfig ${quote(path.normalize(file))}`;
 }
 
 /** Adds the user to the first file that has a current context, because kubectl uses that context. */
@@ -140,6 +149,7 @@ async function describePermissions(api: ClusterApi, { name, groups }: UserCreden
   };
   const review = await requireSuccess(api.ask("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec }));
   if (review.status.allowed) return `${name} has full access`;
+
   const lists = await Promise.all(
     ["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.ask("GET", `${RBAC}/${list}`))),
   );
@@ -150,6 +160,8 @@ async function describePermissions(api: ClusterApi, { name, groups }: UserCreden
     .filter(({ subjects }) => subjects?.some(matchesUser))
     .map(({ metadata, roleRef }) => `${roleRef.name}${metadata.namespace ? ` in ${metadata.namespace}` : ""}`);
   if (roles.length > 0) return `${name} has these roles: ${roles.join(", ")}`;
-  const [subjectName, kind] = groups[0] === undefined ? [name, "user"] : [groups[0], "group"];
+
+  const subjectName = groups[0] ?? name;
+  const kind = groups.length > 0 ? "group" : "user";
   return `${name} has no permissions yet. To grant some: kubectl create rolebinding ${quote(bindingName(subjectName))} --clusterrole=edit --${kind}=${quote(subjectName)}`;
 }

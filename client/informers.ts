@@ -20,9 +20,11 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
   const unsubscribe = services.kinds.subscribe(({ added, removed }) => {
     for (const kind of removed) {
       const id = gvrKey(kind);
-      const next = added.find((candidate) => gvrKey(candidate) === id);
-      if (next) informers.get(id)?.updateKind(next);
-      else {
+      // A kind that was changed is reported as both removed and added.
+      const replacement = added.find((candidate) => gvrKey(candidate) === id);
+      if (replacement) {
+        informers.get(id)?.updateKind(replacement);
+      } else {
         informers.get(id)?.stop();
         informers.delete(id);
       }
@@ -33,12 +35,7 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
       const id = gvrKey(ref);
       let informer = informers.get(id);
       if (!informer) {
-        // a controller may watch a kind that this Kubernetes version does not serve yet; its informer stays empty
-        const kind =
-          services.kinds.find(ref.group, ref.version, ref.resource) ??
-          KINDS.find((candidate) => gvrKey(candidate) === id && !serves(services.kinds.release, candidate));
-        if (!kind) throw new Error(`no informer for ${id}: not served`);
-        informer = new StoreInformer(services, kind, initialSync);
+        informer = new StoreInformer(services, findKindToWatch(services, ref), initialSync);
         informers.set(id, informer);
       }
       return informer as unknown as Informer<T>;
@@ -49,6 +46,17 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
       informers.clear();
     },
   };
+}
+
+function findKindToWatch({ kinds }: Services, ref: ResourceRef): Kind {
+  const servedKind = kinds.find(ref.group, ref.version, ref.resource);
+  if (servedKind) return servedKind;
+
+  // A controller may watch a kind that this Kubernetes version does not serve yet. Its informer stays empty.
+  const id = gvrKey(ref);
+  const kind = KINDS.find((candidate) => gvrKey(candidate) === id && !serves(kinds.release, candidate));
+  if (!kind) throw new Error(`no informer for ${id}: not served`);
+  return kind;
 }
 
 /**
@@ -112,7 +120,9 @@ class StoreInformer extends IndexedInformer {
 
   handle(handler: InformerHandler<ApiObject>, mentioning?: readonly string[]): () => void {
     this.handlers.add(handler);
-    if (handler.add && mentioning?.length !== 0) this.replayExisting(handler, mentioning);
+    // An empty list matches no existing object.
+    const wantsChangesOnly = mentioning?.length === 0;
+    if (handler.add && !wantsChangesOnly) this.replayExisting(handler, mentioning);
     return () => this.handlers.delete(handler);
   }
 

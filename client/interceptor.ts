@@ -87,8 +87,10 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
     );
   }
 
-  modify(...[namespace, name, change, options]: Parameters<ResourceClient<T>["modify"]>): Promise<T> {
+  modify(...args: Parameters<ResourceClient<T>["modify"]>): Promise<T> {
+    const [namespace, name, change, options] = args;
     if (this.interceptor.isIdle) return this.inner.modify(namespace, name, change, options);
+
     let written: T | undefined;
     const changeAndRecord = (current: T): T | undefined => {
       const next = change(current);

@@ -10,15 +10,15 @@ import { parseCorefile } from "./corefile/parse.js";
 import { createExchange, type DnsExchange } from "./exchange.js";
 import { type NameFaults, withFaults } from "./faults.js";
 import { createMetrics } from "./metrics.js";
-import type { DnsHandler, Print } from "./plugin.js";
+import type { DnsHandler, Print, SetupContext } from "./plugin.js";
 import type { PodsMode } from "./plugins/kubernetes/answer.js";
 import { ClusterZone } from "./plugins/kubernetes/zone.js";
 import type { PodDnsOptions, PodDnsServer } from "./pod-server.js";
-import type { Listening } from "./responder.js";
 import { CorefileServer } from "./server.js";
 import { watchCluster, watchCorefile } from "./watch.js";
 
 export interface DnsResponder {
+  /** The port for UDP and TCP, or 0 if no sockets are open. */
   readonly port: number;
   /** The ports of the additional responders, by `pods` mode. */
   readonly extra: Readonly<Partial<Record<PodsMode, number>>>;
@@ -80,114 +80,125 @@ interface DnsOptions {
 /** The value of the `server` label in metrics. It always shows port 53, whichever port is actually used. */
 const SERVER_LABEL = "dns://:53";
 
+/** Functions that undo the steps of the startup. They run in reverse order. */
+type DnsCleanups = (() => unknown)[];
+
+interface DnsServerSet {
+  readonly main: CorefileServer;
+  /** Each of these runs the same Corefile with another `pods` mode of the `kubernetes` plugin. */
+  readonly extra: ReadonlyMap<PodsMode, CorefileServer>;
+}
+
 /**
  * Starts the cluster's DNS server on UDP and TCP, and resolves when it is ready. Throws, leaving nothing running, if
  * the `corefile` file is invalid or a port cannot be opened. An invalid ConfigMap is only logged, and the default is
  * used.
  */
 export async function startDns(options: DnsOptions): Promise<DnsResponder> {
-  const { informers, clock, host, log, random } = options;
-  const cleanups: (() => unknown)[] = [];
-  const runCleanups = async (): Promise<void> => {
+  const cleanups: DnsCleanups = [];
+  const stop = async (): Promise<void> => {
     for (const cleanup of cleanups.reverse().splice(0)) await cleanup();
   };
   try {
-    const zone = new ClusterZone(() => clock.now());
-    const clusterWatch = watchCluster(zone, informers);
-    cleanups.push(() => clusterWatch.stop());
-    if (options.readsAfter) void options.readsAfter.then(clusterWatch.begin);
-    else clusterWatch.begin();
-    /** Returns the zone, first loading the cluster's Services if that was deferred. */
-    const syncedZone = (): ClusterZone => {
-      clusterWatch.begin();
-      return zone;
-    };
-    const folder = options.corefile ? path.dirname(path.resolve(options.corefile)) : process.cwd();
-    const metrics = createMetrics();
-    const print = options.print ?? printToLogger(log);
-    const serverContext = {
-      cluster: zone,
-      clock,
-      random,
-      log,
-      print,
-      metrics,
-      server: SERVER_LABEL,
-      folder,
-      followPods: () => clusterWatch.pods(),
-    };
-    const sandboxedPlugins = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
-    const server = new CorefileServer({ ...serverContext, pods: options.pods }, false, sandboxedPlugins);
-    cleanups.push(() => server.stop());
-    // Each additional responder runs the same Corefile with another `pods` mode of the `kubernetes` plugin.
-    const extraServers = new Map(
-      (Object.keys(options.extra ?? {}) as PodsMode[]).map((pods) => [
-        pods,
-        new CorefileServer({ ...serverContext, pods }, true, sandboxedPlugins),
-      ]),
-    );
-    for (const instance of extraServers.values()) cleanups.push(() => instance.stop());
-    const servers = [server, ...extraServers.values()];
-    const applyBlocks = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
-      for (const instance of servers) await instance.applyBlocks(blocks, file);
-    };
-    cleanups.push(await applyAndWatchCorefile(options, applyBlocks));
-
-    const createServerExchange = (instance: CorefileServer): DnsExchange => {
-      const exchange = createExchange({
-        blocks: () => instance.blocks,
-        generation: () => syncedZone().generation,
-        metrics,
-        server: SERVER_LABEL,
-        random,
-      });
-      return options.faults ? withFaults(exchange, options.faults) : exchange;
-    };
-    const openSockets = async (instance: CorefileServer, port: number): Promise<Listening> => {
-      // Imported lazily, so that the socket code is loaded only if the cluster opens a DNS port.
-      const { listen } = await import("./responder.js");
-      const sockets = await listen(host, port, createServerExchange(instance));
-      cleanups.push(() => sockets.stop());
-      return sockets;
-    };
-    const openGrpc = async ({ port, tls }: NonNullable<DnsOptions["grpc"]>): Promise<number> => {
-      const { listenGrpcDns } = await import("./grpc.js");
-      const sockets = await listenGrpcDns({
-        host,
-        port,
-        tls,
-        exchange: createServerExchange(server),
-        serving: () => syncedZone().synced,
-      });
-      cleanups.push(() => sockets.stop());
-      return sockets.port;
-    };
-    const port = options.port === false ? 0 : (await openSockets(server, options.port)).port;
-    const extra: Partial<Record<PodsMode, number>> = {};
-    for (const [pods, instance] of extraServers)
-      extra[pods] = (await openSockets(instance, options.extra?.[pods] ?? 0)).port;
-    const grpcPort = options.grpc && (await openGrpc(options.grpc));
-    const ask: DnsHandler = (request) => {
-      clusterWatch.begin();
-      return server.blocks.resolve(request);
-    };
-    const inPod: DnsResponder["inPod"] = async (pod) =>
-      (await import("./pod-server.js")).createPodServer(pod, { ...serverContext, cluster: syncedZone(), resolve: ask });
-    return {
-      port,
-      extra,
-      grpcPort,
-      zone,
-      ask,
-      exchange: createServerExchange(server),
-      metrics,
-      inPod,
-      stop: runCleanups,
-    };
+    return { ...(await startResponder(options, cleanups)), stop };
   } catch (error) {
-    await runCleanups();
+    await stop();
     throw error;
   }
+}
+
+async function startResponder(options: DnsOptions, cleanups: DnsCleanups): Promise<Omit<DnsResponder, "stop">> {
+  const { informers, clock, host, log, random } = options;
+  const zone = new ClusterZone(() => clock.now());
+  const clusterWatch = watchCluster(zone, informers);
+  cleanups.push(() => clusterWatch.stop());
+  if (options.readsAfter) void options.readsAfter.then(clusterWatch.begin);
+  else clusterWatch.begin();
+  /** Returns the zone, first loading the cluster's Services if that was deferred. */
+  const syncedZone = (): ClusterZone => {
+    clusterWatch.begin();
+    return zone;
+  };
+
+  const folder = options.corefile ? path.dirname(path.resolve(options.corefile)) : process.cwd();
+  const metrics = createMetrics();
+  const print = options.print ?? printToLogger(log);
+  const serverContext = {
+    cluster: zone,
+    clock,
+    random,
+    log,
+    print,
+    metrics,
+    server: SERVER_LABEL,
+    folder,
+    followPods: () => clusterWatch.pods(),
+  };
+  const servers = await startServers(options, serverContext, cleanups);
+
+  const createServerExchange = (instance: CorefileServer): DnsExchange => {
+    const exchange = createExchange({
+      blocks: () => instance.blocks,
+      generation: () => syncedZone().generation,
+      metrics,
+      server: SERVER_LABEL,
+      random,
+    });
+    return options.faults ? withFaults(exchange, options.faults) : exchange;
+  };
+  /** Resolves to the port that was opened. */
+  const openSockets = async (instance: CorefileServer, port: number): Promise<number> => {
+    // Imported lazily, so that the socket code is loaded only if the cluster opens a DNS port.
+    const { listen } = await import("./responder.js");
+    const sockets = await listen(host, port, createServerExchange(instance));
+    cleanups.push(() => sockets.stop());
+    return sockets.port;
+  };
+  const openGrpc = async ({ port, tls }: NonNullable<DnsOptions["grpc"]>): Promise<number> => {
+    const { listenGrpcDns } = await import("./grpc.js");
+    const exchange = createServerExchange(servers.main);
+    const sockets = await listenGrpcDns({ host, port, tls, exchange, serving: () => syncedZone().synced });
+    cleanups.push(() => sockets.stop());
+    return sockets.port;
+  };
+
+  const port = options.port === false ? 0 : await openSockets(servers.main, options.port);
+  const extra: Partial<Record<PodsMode, number>> = {};
+  for (const [pods, instance] of servers.extra) extra[pods] = await openSockets(instance, options.extra?.[pods] ?? 0);
+  const grpcPort = options.grpc && (await openGrpc(options.grpc));
+
+  const ask: DnsHandler = (request) => {
+    clusterWatch.begin();
+    return servers.main.blocks.resolve(request);
+  };
+  const inPod: DnsResponder["inPod"] = async (pod) =>
+    (await import("./pod-server.js")).createPodServer(pod, { ...serverContext, cluster: syncedZone(), resolve: ask });
+  return { port, extra, grpcPort, zone, ask, exchange: createServerExchange(servers.main), metrics, inPod };
+}
+
+/** Creates the servers, and keeps them configured with the current Corefile. */
+async function startServers(
+  options: DnsOptions,
+  context: Omit<SetupContext, "block" | "resolve" | "pods">,
+  cleanups: DnsCleanups,
+): Promise<DnsServerSet> {
+  const sandboxedPlugins = isSandboxed(options) ? (await import("./sandboxed.js")).SANDBOXED_PLUGINS : undefined;
+  const servers: CorefileServer[] = [];
+  const addServer = (pods: PodsMode | undefined, { isSecondary }: { isSecondary: boolean }): CorefileServer => {
+    const server = new CorefileServer({ ...context, pods }, isSecondary, sandboxedPlugins);
+    servers.push(server);
+    cleanups.push(() => server.stop());
+    return server;
+  };
+  const main = addServer(options.pods, { isSecondary: false });
+  const extraModes = Object.keys(options.extra ?? {}) as PodsMode[];
+  const extra = new Map(extraModes.map((pods) => [pods, addServer(pods, { isSecondary: true })]));
+
+  const applyBlocks = async (blocks: readonly ServerBlock[], file?: string): Promise<void> => {
+    for (const instance of servers) await instance.applyBlocks(blocks, file);
+  };
+  cleanups.push(await applyAndWatchCorefile(options, applyBlocks));
+  return { main, extra };
 }
 
 /** Whether plugins are denied access to the host. A Corefile given as a path is always trusted. */
@@ -204,6 +215,7 @@ async function upstreamBlocks(upstream: string): Promise<readonly ServerBlock[]>
   const { forwardOptions } = await import("./plugins/forward/options.js");
   const [directive] = blocks.flatMap(({ directives }) => directives.filter(({ name }) => name === "forward"));
   try {
+    // The options are parsed only to validate them.
     forwardOptions(directive, process.cwd());
   } catch (error) {
     throw error instanceof CorefileError ? new Error(`no names can be asked of "${upstream}": ${error.reason}`) : error;
@@ -239,6 +251,7 @@ async function applyAndPollFile(
   let text = await readCorefile(file);
   let blocks = parseBlocks(text);
   await applyBlocks(blocks, file);
+
   let timer: NodeJS.Timeout | undefined;
   let stopped = false;
   const reload = async (): Promise<void> => {
@@ -263,6 +276,7 @@ async function applyAndPollFile(
     timer = setTimeout(() => void reload(), interval);
     timer.unref();
   };
+
   await scheduleReload();
   return () => {
     stopped = true;
@@ -288,16 +302,16 @@ async function applyAndWatchCorefile(
    * cluster.
    */
   const parseBlocks = (text: string, file?: string): readonly ServerBlock[] => {
-    const blocks = parseCorefile(text === defaultText ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text, {
-      file,
-      env,
-    });
+    const effectiveText = text === defaultText ? defaultCorefile({ ...DEFAULT_COREFILE, upstream }) : text;
+    const blocks = parseCorefile(effectiveText, { file, env });
     const hasRootZone = blocks.some(({ zones }) => zones.includes(""));
     return hasRootZone ? blocks : [...blocks, ...forwardBlocks];
   };
+
   const report = print ?? printToLogger(log);
   if (corefile !== undefined)
     return applyAndPollFile(corefile, (text) => parseBlocks(text, corefile), applyBlocks, report);
+
   const tryApplyCorefile = async (text: string): Promise<boolean> => {
     try {
       await applyBlocks(parseBlocks(text));

@@ -107,65 +107,64 @@ const gaugeFamily = (name: string, help: string): DnsMetric<Counter> => new DnsM
 const histogramFamily = (name: string, help: string, bounds: readonly number[]): DnsMetric<Histogram> =>
   new DnsMetric(name, help, "histogram", () => new Histogram(bounds));
 
-export function createMetrics(): Metrics {
-  const requests = counterFamily(
+/** The metrics that every query updates. */
+class DnsQueryMetrics {
+  readonly #requests = counterFamily(
     "coredns_dns_requests_total",
     "Counter of DNS requests made per zone, protocol and family.",
   );
-  const durations = histogramFamily(
+  readonly #durations = histogramFamily(
     "coredns_dns_request_duration_seconds",
     "Histogram of the time (in seconds) each request took per zone.",
     DURATION_BUCKETS,
   );
-  const dnssecRequests = counterFamily(
+  readonly #dnssecRequests = counterFamily(
     "coredns_dns_do_requests_total",
     "Counter of DNS requests with DO bit set per zone.",
   );
-  const requestSizes = histogramFamily(
+  readonly #requestSizes = histogramFamily(
     "coredns_dns_request_size_bytes",
     "Size of the EDNS0 UDP buffer in bytes (64K for TCP) per zone and protocol.",
     SIZE_BUCKETS,
   );
-  const responseSizes = histogramFamily(
+  readonly #responseSizes = histogramFamily(
     "coredns_dns_response_size_bytes",
     "Size of the returned response in bytes.",
     SIZE_BUCKETS,
   );
-  const responses = counterFamily("coredns_dns_responses_total", "Counter of response status codes.");
-  const panics = counterFamily("coredns_panics_total", "A metrics that counts the number of panics.");
-  // Create the series now, so that it is reported as 0 before the first panic.
-  panics.get({});
-  const families = new Map<string, DnsMetric<Counter> | DnsMetric<Histogram>>(
-    [requests, dnssecRequests, durations, requestSizes, responseSizes, responses, panics].map((family) => [
-      family.name,
-      family,
-    ]),
-  );
-  const getOrCreate = <F extends DnsMetric<Counter> | DnsMetric<Histogram>>(name: string, create: () => F): F => {
-    const family = (families.get(name) as F | undefined) ?? create();
-    families.set(name, family);
-    return family;
-  };
-  const seriesCache = new Map<string, ExchangeSeries>();
+  readonly #responses = counterFamily("coredns_dns_responses_total", "Counter of response status codes.");
+  readonly families = [
+    this.#requests,
+    this.#dnssecRequests,
+    this.#durations,
+    this.#requestSizes,
+    this.#responseSizes,
+    this.#responses,
+  ];
 
-  const createSeries = ({
-    server,
-    zone,
-    view,
-    proto,
-    family,
-    type,
-    rcode,
-    plugin,
-    signed,
-  }: SeriesLabels): ExchangeSeries => {
+  readonly #seriesCache = new Map<string, ExchangeSeries>();
+
+  series(labels: SeriesLabels): ExchangeSeries {
+    // All types that are labelled "other" share one cache entry, under type 0.
+    const type = TYPE_LABELS.has(labels.type) ? labels.type : 0;
+    const { server, zone, view, proto, family, rcode, plugin, signed } = labels;
+    const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${signed} ${plugin}`;
+    let series = this.#seriesCache.get(key);
+    if (!series) {
+      series = this.#createSeries(labels);
+      this.#seriesCache.set(key, series);
+    }
+    return series;
+  }
+
+  #createSeries({ server, zone, view, proto, family, type, rcode, plugin, signed }: SeriesLabels): ExchangeSeries {
     const common = { server, zone, view };
-    const request = requests.get({ ...common, proto, family, type: TYPE_LABELS.get(type) ?? "other" });
-    const response = responses.get({ ...common, rcode: RCODE_LABELS[rcode] ?? `RCODE${rcode}`, plugin });
-    const duration = durations.get(common);
-    const dnssecCounter = signed ? dnssecRequests.get(common) : undefined;
-    const requestSize = requestSizes.get({ ...common, proto });
-    const responseSize = responseSizes.get({ ...common, proto });
+    const request = this.#requests.get({ ...common, proto, family, type: TYPE_LABELS.get(type) ?? "other" });
+    const response = this.#responses.get({ ...common, rcode: RCODE_LABELS[rcode] ?? `RCODE${rcode}`, plugin });
+    const duration = this.#durations.get(common);
+    const dnssecCounter = signed ? this.#dnssecRequests.get(common) : undefined;
+    const requestSize = this.#requestSizes.get({ ...common, proto });
+    const responseSize = this.#responseSizes.get({ ...common, proto });
     return {
       observe(requestBytes, responseBytes, seconds) {
         request.value++;
@@ -176,21 +175,25 @@ export function createMetrics(): Metrics {
         responseSize.observe(responseBytes);
       },
     };
+  }
+}
+
+export function createMetrics(): Metrics {
+  const queries = new DnsQueryMetrics();
+  const panics = counterFamily("coredns_panics_total", "A metrics that counts the number of panics.");
+  // Create the series now, so that it is reported as 0 before the first panic.
+  panics.get({});
+
+  const families = new Map<string, DnsMetric<Counter> | DnsMetric<Histogram>>();
+  for (const family of [...queries.families, panics]) families.set(family.name, family);
+  const getOrCreate = <F extends DnsMetric<Counter> | DnsMetric<Histogram>>(name: string, create: () => F): F => {
+    const family = (families.get(name) as F | undefined) ?? create();
+    families.set(name, family);
+    return family;
   };
 
   return {
-    series(labels) {
-      // All types that are labelled "other" share one cache entry, under type 0.
-      const type = TYPE_LABELS.has(labels.type) ? labels.type : 0;
-      const { server, zone, view, proto, family, rcode, plugin, signed } = labels;
-      const key = `${server} ${zone} ${view} ${proto} ${family} ${type} ${rcode} ${signed} ${plugin}`;
-      let series = seriesCache.get(key);
-      if (!series) {
-        series = createSeries(labels);
-        seriesCache.set(key, series);
-      }
-      return series;
-    },
+    series: (labels) => queries.series(labels),
     countPanic() {
       panics.get({}).value++;
     },

@@ -89,7 +89,7 @@ const ERROR_RCODES = new Set<number>([RCODE.FORMERR, RCODE.SERVFAIL, RCODE.NOTIM
  */
 export const isBareError = ({ rcode, received }: DnsAnswer): boolean => ERROR_RCODES.has(rcode) && !received;
 
-/** Returns a copy of the answer that the response cache will not reuse. */
+/** Returns a copy of the answer without `fixed` and `aging`, the two fields that let the response cache reuse it. */
 export const preventCaching = (answer: DnsAnswer): DnsAnswer => ({ ...answer, fixed: false, aging: undefined });
 
 /** Builds the nested request with which a plugin resolves a CNAME target. */

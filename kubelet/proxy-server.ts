@@ -29,12 +29,17 @@ interface ProxyServerOptions {
 
 const HEALTH_PORT = 10_256;
 const STATUS_PORT = 10_249;
+const MIN_NODE_PORT = 30_000;
+const MAX_NODE_PORT = 32_767;
+
 /**
  * Whether kube-proxy may be listening on a port. It has two fixed ports, and serves the health checks of Services in
  * the node port range.
  */
 export const isProxyPort = (port: number): boolean =>
-  port === HEALTH_PORT || port === STATUS_PORT || (port >= 30_000 && port <= 32_767);
+  port === HEALTH_PORT || port === STATUS_PORT || (port >= MIN_NODE_PORT && port <= MAX_NODE_PORT);
+
+/** The name of the index of Services by their health check node port. */
 const BY_HEALTH_PORT = "proxy/health";
 const LOOPBACK = "127.0.0.1";
 /** The taint that the cluster autoscaler adds before it removes a node. */
@@ -88,23 +93,23 @@ export function createProxyPorts({ informers, addresses, now }: ProxyServerOptio
   /** Counts the distinct addresses of ready endpoints on the node. */
   const countLocalEndpoints = (node: Node, service: StoredService, isIPv6: boolean): number => {
     const slices = slicesOf(service).filter(({ addressType }) => (addressType === "IPv6") === isIPv6);
-    const local = slices
+    const readyLocalEndpoints = slices
       .flatMap(({ endpoints }) => endpoints ?? [])
-      .filter(({ nodeName }) => nodeName === node.metadata.name);
-    return new Set(
-      local.flatMap(({ conditions, addresses: endpointIPs }) =>
-        conditions?.ready === false ? [] : (endpointIPs?.slice(0, 1) ?? []),
-      ),
-    ).size;
+      .filter(({ nodeName, conditions }) => nodeName === node.metadata.name && conditions?.ready !== false);
+    const firstAddresses = readyLocalEndpoints.flatMap((endpoint) => endpoint.addresses?.slice(0, 1) ?? []);
+    return new Set(firstAddresses).size;
   };
 
   return (address, port, from) => {
     const node = addresses.node(address);
     if (!node || isStopped(node)) return undefined;
     if (port === HEALTH_PORT) return (path) => proxyHealth(node, now(), path);
-    // this server listens on the node's loopback address only
+    // The status server listens only on the node's loopback address.
     if (port === STATUS_PORT) return from === LOOPBACK ? proxyStatus : undefined;
+
     const [service] = services.byIndex(BY_HEALTH_PORT, `${port}`);
-    return service && (() => serviceHealth(service, countLocalEndpoints(node, service, address.includes(":"))));
+    if (!service) return undefined;
+    const isIPv6 = address.includes(":");
+    return () => serviceHealth(service, countLocalEndpoints(node, service, isIPv6));
   };
 }

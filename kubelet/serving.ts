@@ -32,20 +32,18 @@ export interface ServingOptions {
 const NOT_FOUND = 127;
 const NOT_EXECUTABLE = 126;
 
-/**
- * Builds the message for a failed port-forward. `usesHostNetwork` is undefined if the pod no longer exists. Sources:
- * cri-streaming's portforward, containerd's portForward.
- */
-function portForwardError(uid: string, port: number, usesHostNetwork: boolean | undefined): string {
-  const id = sandboxID(uid);
-  if (usesHostNetwork === undefined)
-    return `error forwarding port ${port} to pod ${id}, uid : failed to find sandbox "${id}" in store: not found`;
-  const [v4, v6] = ["4 127.0.0.1", "6 [::1]"].map((target) => `dial tcp${target}:${port}: connect: connection refused`);
+/** Sources of the messages: cri-streaming's portforward, containerd's portForward. */
+const portForwardError = (uid: string, port: number, cause: string): Error =>
+  new Error(`error forwarding port ${port} to pod ${sandboxID(uid)}, uid : ${cause}`);
+
+function describeRefusedConnection(uid: string, port: number, usesHostNetwork: boolean): string {
+  const v4 = `dial tcp4 127.0.0.1:${port}: connect: connection refused`;
+  const v6 = `dial tcp6 [::1]:${port}: connect: connection refused`;
   const networkNamespace = usesHostNetwork ? "host" : networkPath(uid);
-  return `error forwarding port ${port} to pod ${id}, uid : failed to execute portforward in network namespace "${networkNamespace}": failed to connect to localhost:${port} inside namespace "${id}", IPv4: ${v4} IPv6 ${v6} `;
+  return `failed to execute portforward in network namespace "${networkNamespace}": failed to connect to localhost:${port} inside namespace "${sandboxID(uid)}", IPv4: ${v4} IPv6 ${v6} `;
 }
 
-/** Builds the result of an exec whose command could not be started. */
+/** Builds the result of an exec whose command could not be started. `refusal` is the error message for the client. */
 const failedExecution = (code: number, refusal: string): Execution & { readonly refusal: string } => ({
   exited: Promise.resolve(code),
   resize: () => {},
@@ -64,9 +62,10 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
       // Containers start their programs lazily. Start this one now, so that its log includes the startup output.
       const started = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
       started?.markLogRead();
+
       const currentPod = getPod(namespace, pod);
-      const { restartCount = 0, state } =
-        (currentPod && statusesOf(currentPod).find(({ name }) => name === container)) ?? {};
+      const status = currentPod && statusesOf(currentPod).find(({ name }) => name === container);
+      const { restartCount = 0, state } = status ?? {};
       // While a container waits to restart, its restart count still identifies the run that ended.
       const readsPreviousRun = options.previous && !state?.waiting;
       return logs.read({ uid, container, restarts: readsPreviousRun ? restartCount - 1 : restartCount }, options);
@@ -95,11 +94,12 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
     async forward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
       const currentPod = getPod(namespace, pod);
       // The pod may have been replaced by another with the same name.
-      if (currentPod?.metadata.uid !== uid) throw new Error(portForwardError(uid, port, undefined));
+      if (currentPod?.metadata.uid !== uid)
+        throw portForwardError(uid, port, `failed to find sandbox "${sandboxID(uid)}" in store: not found`);
       try {
         return await containers.connect(currentPod.status?.podIP ?? "", port);
       } catch {
-        throw new Error(portForwardError(uid, port, currentPod.spec.hostNetwork === true));
+        throw portForwardError(uid, port, describeRefusedConnection(uid, port, currentPod.spec.hostNetwork === true));
       }
     },
   };

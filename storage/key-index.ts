@@ -51,18 +51,23 @@ export class KeyIndex {
         loadedEntries = [];
         this.#leaves.append(entry);
         this.#adjustCount(entry.last, entry.length);
-      } else loadedEntries.push(entry);
+      } else {
+        loadedEntries.push(entry);
+      }
     }
     this.#append(loadedEntries);
   }
 
   #append(entries: readonly KeyValue[]): void {
-    for (let i = 0, next = 0; i < entries.length; i = next) {
-      // Count each resource's keys in one run, since sorting makes them adjacent.
-      const resource = resourcePrefix(entries[i].key);
-      next = i + 1;
-      while (resource !== undefined && next < entries.length && entries[next].key.startsWith(resource)) next++;
-      this.#adjustCount(entries[i].key, next - i);
+    // Count each resource's keys in one run, since sorting makes them adjacent.
+    let runStart = 0;
+    while (runStart < entries.length) {
+      const { key } = entries[runStart];
+      const resource = resourcePrefix(key);
+      let runEnd = runStart + 1;
+      while (resource !== undefined && runEnd < entries.length && entries[runEnd].key.startsWith(resource)) runEnd++;
+      this.#adjustCount(key, runEnd - runStart);
+      runStart = runEnd;
     }
     this.#leaves.append(entries);
   }
@@ -77,6 +82,7 @@ export class KeyIndex {
       this.#shared = this.#overlay;
       this.#overlay = new Map();
     }
+
     this.#owner = {};
     copy.#shared = this.#shared;
     copy.#overlay = new Map(this.#overlay);
@@ -117,9 +123,8 @@ export class KeyIndex {
   /** Returns up to `limit` entries under `prefix`, starting at `from`, and the count of remaining entries. */
   list(prefix: string, from?: string, limit = Number.POSITIVE_INFINITY): { entries: KeyValue[]; remaining: number } {
     const first = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
-    return this.#isEmpty(prefix) || !first.startsWith(prefix)
-      ? { entries: [], remaining: 0 }
-      : this.#leaves.list(prefix, first, limit);
+    if (this.#isEmpty(prefix) || !first.startsWith(prefix)) return { entries: [], remaining: 0 };
+    return this.#leaves.list(prefix, first, limit);
   }
 
   count(prefix: string): number {
@@ -135,10 +140,9 @@ export class KeyIndex {
   /** Counts newly packed entries, and moves them into packed leaves once there are enough. */
   notePacked(count: number): void {
     this.#changesSinceScan += count;
-    if (
-      this.#changesSinceScan < Math.max(PACK_SCAN_THRESHOLD, (this.#shared.size + this.#overlay.size) * PACK_SCAN_RATIO)
-    )
-      return;
+    const slotCount = this.#shared.size + this.#overlay.size;
+    if (this.#changesSinceScan < Math.max(PACK_SCAN_THRESHOLD, slotCount * PACK_SCAN_RATIO)) return;
+
     this.#changesSinceScan = 0;
     // Merge first, because a slot left in the shared map would shadow the packed entry.
     this.#mergeOverlay();

@@ -32,6 +32,7 @@ export interface KeySlot {
 /** A non-empty run of entries sorted by key. Leaves are immutable, because forks share them. */
 type Leaf = readonly KeySlot[] | PackedLeaf;
 
+/** The index of a leaf, and of a key within that leaf. */
 interface Position {
   readonly leaf: number;
   readonly offset: number;
@@ -43,6 +44,61 @@ const LEAF_LIMIT = 512;
 const LEAF_FILL = 384;
 /** How many keys are compared one by one before the end of a prefix is found by binary search. */
 const LINEAR_SEARCH_LIMIT = 8;
+
+/**
+ * Builds a new list of leaves from the old ones, which must be added in order. Each run of eligible entries becomes
+ * packed leaves.
+ */
+class LeafRepacker {
+  readonly #leaves: (Leaf | LazyKeyRange)[] = [];
+  /** The current run of eligible entries, which can span several of the old leaves. */
+  #run: PackedEntry[] = [];
+
+  constructor(private readonly onPacked: (key: string) => void) {}
+
+  add(leaf: Leaf | LazyKeyRange): void {
+    if (hasSlots(leaf)) {
+      this.#addSlots(leaf);
+    } else if (leaf instanceof PackedLeaf && leaf.length <= PACKED_LEAF_LIMIT / 2) {
+      // Repack a small packed leaf together with its neighbours.
+      this.#run.push(...leaf.packedEntries());
+    } else {
+      this.#packRun();
+      this.#leaves.push(leaf);
+    }
+  }
+
+  finish(): (Leaf | LazyKeyRange)[] {
+    this.#packRun();
+    return this.#leaves;
+  }
+
+  #addSlots(leaf: readonly KeySlot[]): void {
+    let unpackedSlots: KeySlot[] = [];
+    for (const slot of leaf) {
+      const packedEntry = asPackedEntry(slot.entry);
+      if (packedEntry) {
+        if (unpackedSlots.length > 0) {
+          this.#leaves.push(unpackedSlots);
+          unpackedSlots = [];
+        }
+        this.#run.push(packedEntry);
+      } else {
+        this.#packRun();
+        unpackedSlots.push(slot);
+      }
+    }
+    if (unpackedSlots.length === 0) return;
+    const isUnchanged = unpackedSlots.length === leaf.length;
+    this.#leaves.push(isUnchanged ? leaf : unpackedSlots);
+  }
+
+  #packRun(): void {
+    for (const leaf of buildPackedLeaves(this.#run)) this.#leaves.push(leaf);
+    for (const { entry } of this.#run) this.onPacked(entry.key);
+    this.#run = [];
+  }
+}
 
 export class SortedLeaves {
   #leaves: (Leaf | LazyKeyRange)[] = [];
@@ -61,7 +117,10 @@ export class SortedLeaves {
   /** Shares the leaves of another index. Loads its lazy ranges first, because a fork cannot read the file. */
   share(other: SortedLeaves): void {
     this.#leaves = [];
-    for (let leaf = other.#leafAt(0); leaf; leaf = other.#leafAt(this.#leaves.length)) this.#leaves.push(leaf);
+    for (let index = 0; index < other.#leaves.length; index++) {
+      const leaf = other.#leafAt(index);
+      if (leaf) this.#leaves.push(leaf);
+    }
   }
 
   /** The leaf that would contain this key. */
@@ -79,6 +138,7 @@ export class SortedLeaves {
     const leaf = hasSlots(existingLeaf)
       ? existingLeaf
       : existingLeaf.slice().map((neighbour) => this.#slotFor(neighbour));
+
     const offset = lowerBound(leaf, entry.key);
     const isNew = leaf[offset]?.key !== entry.key;
     const newLeaf = leaf.toSpliced(offset, isNew ? 0 : 1, this.#slotFor(entry));
@@ -101,12 +161,17 @@ export class SortedLeaves {
     const start = this.#position(first);
     const total = this.#distance(start, this.#endNear(start, prefix));
     const wanted = Math.min(limit, total);
+
     const entries: KeyValue[] = [];
-    for (let { leaf: index, offset } = start; entries.length < wanted; index++, offset = 0) {
+    for (let index = start.leaf; entries.length < wanted; index++) {
       const leaf = this.#leafAt(index) as Leaf;
+      const offset = index === start.leaf ? start.offset : 0;
       const stop = Math.min(leaf.length, offset + wanted - entries.length);
-      if (hasSlots(leaf)) for (let i = offset; i < stop; i++) entries.push(leaf[i].entry as KeyValue);
-      else entries.push(...leaf.slice(offset, stop));
+      if (hasSlots(leaf)) {
+        for (let i = offset; i < stop; i++) entries.push(leaf[i].entry as KeyValue);
+      } else {
+        entries.push(...leaf.slice(offset, stop));
+      }
     }
     return { entries, remaining: total - entries.length };
   }
@@ -118,48 +183,18 @@ export class SortedLeaves {
   /** Returns the entries outside packed leaves and lazy ranges, sorted by key. */
   unpackedEntries(): KeyValue[] {
     const entries: KeyValue[] = [];
-    for (const leaf of this.#leaves) if (hasSlots(leaf)) for (const { entry } of leaf) entries.push(entry as KeyValue);
+    for (const leaf of this.#leaves) {
+      if (!hasSlots(leaf)) continue;
+      for (const { entry } of leaf) entries.push(entry as KeyValue);
+    }
     return entries;
   }
 
   /** Moves eligible entries into packed leaves, and calls `onPacked` with each key. */
   packLeaves(onPacked: (key: string) => void): void {
-    const leaves: (Leaf | LazyKeyRange)[] = [];
-    let packed: PackedEntry[] = [];
-    const flushPacked = (): void => {
-      for (const leaf of buildPackedLeaves(packed)) leaves.push(leaf);
-      for (const { entry } of packed) onPacked(entry.key);
-      packed = [];
-    };
-    for (const leaf of this.#leaves) {
-      if (!hasSlots(leaf)) {
-        // Repack a small packed leaf together with its neighbours.
-        if (leaf instanceof PackedLeaf && leaf.length <= PACKED_LEAF_LIMIT / 2) packed.push(...leaf.packedEntries());
-        else {
-          flushPacked();
-          leaves.push(leaf);
-        }
-        continue;
-      }
-      let unpackedSlots: KeySlot[] = [];
-      const flushUnpacked = (): void => {
-        if (unpackedSlots.length > 0) leaves.push(unpackedSlots.length === leaf.length ? leaf : unpackedSlots);
-        unpackedSlots = [];
-      };
-      for (const slot of leaf) {
-        const packedEntry = asPackedEntry(slot.entry);
-        if (packedEntry) {
-          flushUnpacked();
-          packed.push(packedEntry);
-        } else {
-          flushPacked();
-          unpackedSlots.push(slot);
-        }
-      }
-      flushUnpacked();
-    }
-    flushPacked();
-    this.#leaves = leaves;
+    const repacker = new LeafRepacker(onPacked);
+    for (const leaf of this.#leaves) repacker.add(leaf);
+    this.#leaves = repacker.finish();
   }
 
   /** Splits entries into leaves. A chunk whose entries are all eligible becomes packed leaves. */
@@ -190,7 +225,8 @@ export class SortedLeaves {
     while (low < high) {
       const middle = (low + high) >> 1;
       const leaf = this.#leaves[middle];
-      if (compareKeys(hasSlots(leaf) ? leaf[leaf.length - 1].key : leaf.last, key) < 0) low = middle + 1;
+      const lastKey = hasSlots(leaf) ? leaf[leaf.length - 1].key : leaf.last;
+      if (compareKeys(lastKey, key) < 0) low = middle + 1;
       else high = middle;
     }
     if (!(this.#leaves[low] instanceof LazyKeyRange)) return low;
@@ -229,8 +265,10 @@ export class SortedLeaves {
     const leaf = this.#leafAt(start.leaf);
     if (leaf === undefined) return start;
     if (!hasSlots(leaf)) return this.#end(prefix);
-    for (let offset = start.offset, last = Math.min(leaf.length, offset + LINEAR_SEARCH_LIMIT); offset < last; offset++)
+    const scanEnd = Math.min(leaf.length, start.offset + LINEAR_SEARCH_LIMIT);
+    for (let offset = start.offset; offset < scanEnd; offset++) {
       if (!leaf[offset].key.startsWith(prefix)) return { leaf: start.leaf, offset };
+    }
     return this.#end(prefix);
   }
 
@@ -245,6 +283,7 @@ export class SortedLeaves {
 
 const hasSlots = (leaf: Leaf | LazyKeyRange): leaf is readonly KeySlot[] => Array.isArray(leaf);
 
+/** The offset of the first key in the leaf that is not below `key`. */
 function lowerBound(leaf: Leaf, key: string): number {
   if (!hasSlots(leaf)) return leaf.lowerBound(key);
   let low = 0;

@@ -93,19 +93,21 @@ export interface AdmissionVariables {
 
 export function admissionEnvironment(available: AdmissionVariables): CelEnvironment {
   const { variables, types } = available;
+  const declarations: Record<string, string> = {
+    object: types?.object ?? "dyn",
+    oldObject: types?.object ?? "dyn",
+    namespaceObject: "kubernetes.Namespace",
+    request: "kubernetes.AdmissionRequest",
+  };
+  if (available.params) declarations.params = types?.params ?? "dyn";
+  if (available.authorizer) {
+    declarations.authorizer = "kubernetes.authorization.Authorizer";
+    if (!types) declarations["authorizer.requestResource"] = "kubernetes.authorization.ResourceCheck";
+  }
+  if (variables) declarations.variables = "kubernetes.variables";
+
   return new CelEnvironment({
-    variables: {
-      object: types?.object ?? "dyn",
-      oldObject: types?.object ?? "dyn",
-      namespaceObject: "kubernetes.Namespace",
-      request: "kubernetes.AdmissionRequest",
-      ...(available.params ? { params: types?.params ?? "dyn" } : {}),
-      ...(available.authorizer ? { authorizer: "kubernetes.authorization.Authorizer" } : {}),
-      ...(available.authorizer && !types
-        ? { "authorizer.requestResource": "kubernetes.authorization.ResourceCheck" }
-        : {}),
-      ...(variables ? { variables: "kubernetes.variables" } : {}),
-    },
+    variables: declarations,
     types: REQUEST_TYPES,
     dynamicTypes: (name) => {
       if (name === "kubernetes.variables" && variables) return { field: (f) => variables.get(f) };

@@ -11,6 +11,7 @@ export interface CelType {
   readonly kind: TypeKind;
   /** The name at run time: `google.protobuf.Duration`, or the name of a message or a parameter. */
   readonly name: string;
+  /** The type arguments, such as the key and value types of a map. */
   readonly params: readonly CelType[];
 }
 
@@ -76,7 +77,7 @@ export const isExact = (a: CelType, b: CelType): boolean =>
     a.params.every((type, i) => isExact(type, b.params[i])));
 
 /** Returns the type inside an optional, and whether the type was optional. */
-export const unwrapOptional = (type: CelType): [CelType, boolean] =>
+export const unwrapOptional = (type: CelType): [inner: CelType, wasOptional: boolean] =>
   type.kind === "opaque" && type.name === "optional_type" ? [type.params[0] ?? DYN, true] : [type, false];
 
 /** The types that type parameters are bound to so far. */
@@ -85,7 +86,7 @@ type Bindings = ReadonlyMap<string, CelType>;
 /** Binds type parameters, and rolls the bindings back if an overload does not match. */
 export class Unifier {
   readonly bindings = new Map<string, CelType>();
-  private readonly undoLog: [string, CelType | undefined][] = [];
+  private readonly undoLog: [name: string, previous: CelType | undefined][] = [];
 
   bind(name: string, type: CelType): void {
     this.undoLog.push([name, this.bindings.get(name)]);
@@ -114,9 +115,8 @@ export function substitute(bindings: Bindings, type: CelType, toDyn: boolean): C
     if (bound) return substitute(bindings, bound, toDyn);
     return toDyn ? DYN : type;
   }
-  return type.params.length === 0
-    ? type
-    : { ...type, params: type.params.map((type) => substitute(bindings, type, toDyn)) };
+  if (type.params.length === 0) return type;
+  return { ...type, params: type.params.map((param) => substitute(bindings, param, toDyn)) };
 }
 
 /** Whether `a` is equal to `b` or less specific. */
@@ -150,7 +150,10 @@ function isAbsent(bindings: Bindings, type: CelType, enclosingType: CelType): bo
   return enclosingType.params.every((p) => isAbsent(bindings, type, p));
 }
 
-/** Binds the type parameter `param` to `type`, or widens its existing binding. */
+/**
+ * Binds the type parameter `param` to `type`, or widens its existing binding. In the result, `fits` says whether the
+ * types are compatible, and `wasBound` whether `param` already had a binding.
+ */
 function bindTo(unifier: Unifier, type: CelType, param: CelType): { fits: boolean; wasBound: boolean } {
   if (isExact(type, param)) return { fits: true, wasBound: true };
   const { bindings } = unifier;

@@ -27,10 +27,13 @@ const INTERRUPTED_EXIT_CODE = 130;
 
 /** The background process's link to the command that started it. */
 export interface Launcher {
+  /** The path of the log file. */
   readonly log: string;
+  /** The settings that the command read from a config file. */
   readonly config?: FlagValues;
   /** Resolves if the command is interrupted or killed before the cluster is ready. */
   readonly abandoned: Promise<void>;
+  /** Tells the command that the cluster is ready. */
   report(report: StartReport): void;
   /** Sends a fatal error to the launcher and rethrows it. The log alone is not enough, because the disk may be full. */
   fail(error: unknown): Promise<never>;
@@ -47,6 +50,7 @@ export function findLauncher(): Launcher | undefined {
   delete process.env[LOG_VARIABLE];
   const config = process.env[CONFIG_VARIABLE];
   delete process.env[CONFIG_VARIABLE];
+
   let isReported = false;
   const abandoned = new Promise<void>((resolve) => {
     if (!process.connected) resolve();
@@ -91,15 +95,18 @@ export async function startDetached(
   const startLog = path.join(state ?? os.tmpdir(), `${LOG_FILE}.${randomBytes(6).toString("hex")}`);
   const log = state === undefined ? startLog : path.join(state, LOG_FILE);
   const logFd = openSync(startLog, "ax", 0o600);
+
   const errors: string[] = [];
   const variables = { [LOG_VARIABLE]: log, [CONFIG_VARIABLE]: JSON.stringify(config) };
   const result = await runUntilReady(logFd, variables, errors).catch((error: Error) => {
     errors.push(`mockube: the background process failed: ${error.message}`);
     return 1;
   });
+
   beforePrinting();
   const logText = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
   if (logText) printStderr(...linesOf(logText));
+
   // The start failed, or the cluster was already running. Print any errors that were not in the log, and remove the
   // temporary log.
   if (typeof result === "number" || result.wasRunning) {
@@ -109,6 +116,7 @@ export async function startDetached(
     await removeEmpty(createdFolders);
     return result;
   }
+
   try {
     writeSync(logFd, `mockube is ready (${new Date().toISOString()}, process ${result.status.pid})\n`);
     renameSync(startLog, log);
@@ -142,7 +150,10 @@ async function runUntilReady(
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("message", (report: StartReport | StartFailure) => {
-      if ("errorLines" in report) return void errors.push(...report.errorLines);
+      if ("errorLines" in report) {
+        errors.push(...report.errorLines);
+        return;
+      }
       if (isInterrupted) return;
       child.disconnect();
       child.unref();

@@ -44,28 +44,32 @@ Examples:
     .action(down);
 }
 
+/** Throws unless the user agrees to delete the cluster. */
+async function confirmDeletion(state: string): Promise<void> {
+  const note = await describeOtherContext(state);
+  if (!isInteractive()) {
+    const message = `cannot ask for confirmation without a terminal: add --yes to delete the cluster in ${state}`;
+    throw new UserError(note ? `${message}. ${note}` : message);
+  }
+  const question = `Delete the cluster in ${state}, with its volumes and snapshots?`;
+  await confirm(note ? `${note}. ${question}` : question, "nothing was deleted");
+}
+
 async function down(flags: DownFlags, command: Command): Promise<void> {
   const state = path.resolve(flags.state);
   let cluster = await findCluster(command, flags);
   if (flags.delete && !flags.yes && cluster.status.status !== "absent") {
-    const note = await describeOtherContext(state);
-    if (!isInteractive())
-      throw new UserError(
-        `cannot ask for confirmation without a terminal: add --yes to delete the cluster in ${state}${note && `. ${note}`}`,
-      );
-    await confirm(
-      `${note && `${note}. `}Delete the cluster in ${state}, with its volumes and snapshots?`,
-      "nothing was deleted",
-    );
+    await confirmDeletion(state);
     // The cluster's status may have changed while the user was answering.
-
     cluster = await findCluster(command, flags);
   }
+
   // Let a cluster that is still starting finish before stopping it.
   await waitUntil(async () => {
     if (cluster.status.status === "starting") cluster = await findCluster(command, flags);
     return cluster.status.status !== "starting";
   }, LIFECYCLE_TIMEOUT_MS);
+
   if (cluster.status.status === "absent") return print(`there is no cluster in ${state}`);
   if (flags.kubeconfig !== undefined) return stopByKubeconfig(flags.kubeconfig, cluster);
   if (cluster.status.status !== "stopped") await stop(cluster);
@@ -101,27 +105,31 @@ async function stopByKubeconfig(file: string, current: FoundCluster): Promise<vo
   const currentPid = config.contexts.find(({ name }) => name === config.current)?.owner?.pid;
   const otherClusters = currentPid === undefined ? [] : await findInMemory(file, (pid) => pid !== currentPid);
   const otherDetachedClusters = otherClusters.filter(({ status }) => status.log !== undefined);
+
   const target = current.status.status === "stopped" ? otherDetachedClusters.shift() : current;
   if (!target) return print("mockube is not running");
   await stop(target);
+
   // Make the next running cluster current, so that repeating the command stops it.
-  if (otherDetachedClusters.length === 0) return;
-  await useContext(file, otherDetachedClusters[0].context);
-  print(
-    `switched to context ${otherDetachedClusters[0].context}, whose cluster is still running: repeat this command to stop it`,
-  );
+  const [next] = otherDetachedClusters;
+  if (!next) return;
+  await useContext(file, next.context);
+  print(`switched to context ${next.context}, whose cluster is still running: repeat this command to stop it`);
 }
 
 async function stop({ status: { status, pid, state, url }, access }: FoundCluster): Promise<void> {
-  const name = `the cluster ${state === undefined ? `at ${url}` : `in ${state}`}${pid ? ` (process ${pid})` : ""}`;
+  const location = state === undefined ? `at ${url}` : `in ${state}`;
+  const name = pid ? `the cluster ${location} (process ${pid})` : `the cluster ${location}`;
   if (!access)
     throw new UserError(
       status === "running"
         ? `${name} belongs to a lab, a program or an older mockube: stop that instead`
         : `${name} does not respond: end its process yourself`,
     );
+
   const { code, body } = await controlRequest(access, "POST", "stop");
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);
+
   const hasStopped = async (): Promise<boolean> => {
     if (state === undefined) return (await findAt(access).catch(() => undefined))?.status.status === "stopped";
     // A different PID also counts as stopped: a supervisor has already restarted the cluster in a new process.

@@ -77,10 +77,11 @@ export async function findInMemory(
 ): Promise<(FoundCluster & { readonly context: string })[]> {
   const { readContexts } = await import("../../client/kubeconfig/contexts.js");
   const { current, contexts } = readContexts(file);
-  const candidates = contexts
-    .filter(({ owner }) => isProcessRunning(owner?.pid) && isWanted(owner?.pid))
-    .sort((a, b) => Number(a.name === current) - Number(b.name === current))
-    .reverse();
+  const newestFirst = contexts.filter(({ owner }) => isProcessRunning(owner?.pid) && isWanted(owner?.pid)).reverse();
+  const candidates = [
+    ...newestFirst.filter(({ name }) => name === current),
+    ...newestFirst.filter(({ name }) => name !== current),
+  ];
   const clusters = candidates.map(async ({ name }) => {
     const cluster = await readKubeconfig(file, name)
       .then(findAt)
@@ -105,9 +106,12 @@ async function probeFolder(state: string): Promise<FoundCluster> {
   // Check that the server is using this folder. A copied state folder has the original cluster's URL and credentials,
   // so the original may have responded.
   if (reported?.state !== undefined && isSameFolder(reported.state, state)) return { status: reported, access };
+
   // Test the store's lock only if there is a process record or a response, because the test could interfere with a
   // cluster that is starting.
-  if (!(record || response) || !isFolderInUse(state)) return { status: { status: "stopped", state } };
+  const mayBeRunning = Boolean(record || response);
+  if (!mayBeRunning || !isFolderInUse(state)) return { status: { status: "stopped", state } };
+
   const { pid, url } = record ?? {};
   // The server responds but has no status route: a lab, the library or an older release started it.
   if (response?.code === 404) return { status: { status: "running", state, pid, url: access?.url } };
@@ -123,7 +127,9 @@ export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join
 async function loadAccess(state: string, url: string | undefined): Promise<ServerAccess | undefined> {
   try {
     const admin = await readAdminCredentials(state);
-    return admin && { ...admin, url: url ?? (await readKubeconfig(path.join(state, "kubeconfig"))).url, proxy: false };
+    if (!admin) return undefined;
+    const serverUrl = url ?? (await readKubeconfig(path.join(state, "kubeconfig"))).url;
+    return { ...admin, url: serverUrl, proxy: false };
   } catch {
     return undefined;
   }

@@ -58,10 +58,13 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
   if (sourceCount !== 1)
     throw new UserError("specify either a file that describes the load, or an audit log with --audit-log");
   if (speed !== undefined && auditLog === undefined) throw new UserError("--speed requires --audit-log");
+
   const description =
     file === undefined ? undefined : await (await import("../../testing/load/description.js")).readDescription(file);
   const api = await connect(resolveKubeconfig(command, flags));
-  await (await import("./confirm.js")).confirmTarget(api, flags.yes === true);
+  const { confirmTarget } = await import("./confirm.js");
+  await confirmTarget(api, flags.yes === true);
+
   const { describedSource, recordedSource } = await import("../../testing/load/source.js");
   const errorCount = await run(api, flags, (target) =>
     description
@@ -72,6 +75,8 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
 }
 
 const REFRESH_MS = 250;
+
+const clearProgress = (): void => progress();
 
 /** Generates the load, prints a summary, and returns the number of failed requests. */
 async function run(
@@ -84,6 +89,7 @@ async function run(
   const { play } = await import("../../testing/load/player.js");
   const { watchPods } = await import("../../testing/load/pod-watch.js");
   const { removeOwned } = await import("../../testing/load/owned.js");
+
   const server = createTransport(api.access);
   const abortController = new AbortController();
   const { signal } = abortController;
@@ -91,39 +97,40 @@ async function run(
   const source = await openSource({ api, isCleaned: clean, signal });
   const pods = await watchPods(api, server, source.namespaces);
   const report = new LoadReport((warning) => {
-    progress();
+    clearProgress();
     printStderr(`Warning: ${warning}`);
   });
+
   const startedAt = performance.now();
   const secondsSinceStart = (): number => (performance.now() - startedAt) / 1000;
-  const showProgress = (): void =>
-    progress(
-      `${secondsSinceStart().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${pods ? `, ${pods.times.running.count} pods have started, ${pods.times.waiting} wait` : ""}`,
-    );
+  const showProgress = (): void => {
+    const podCounts = pods ? `, ${pods.times.running.count} pods have started, ${pods.times.waiting} wait` : "";
+    progress(`${secondsSinceStart().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${podCounts}`);
+  };
   const progressTimer = setInterval(showProgress, REFRESH_MS);
+
   try {
     await play(source.requests, { server, report, signal, prepare: source.prepare, created: source.created });
     const elapsedSeconds = secondsSinceStart();
     await pods?.settled(signal);
     const summary = report.summary(elapsedSeconds, pods?.times);
     pods?.close();
+
     clearInterval(progressTimer);
-    progress();
+    clearProgress();
     if (json) printJson(JSON.stringify(summary));
     else print(...formatSummary(summary));
     printStderr(...source.notes());
   } finally {
     clearInterval(progressTimer);
-    progress();
+    clearProgress();
     if (clean) {
       progress("deleting the objects that this run created");
-      // if Ctrl-C ended the run, only a second Ctrl-C aborts the cleanup
-      const count = await removeOwned(
-        api,
-        await source.owned(),
-        signal.aborted ? new AbortController().signal : signal,
-      );
-      progress();
+      const owned = await source.owned();
+      // If Ctrl-C ended the run, only a second Ctrl-C aborts the cleanup.
+      const cleanupSignal = signal.aborted ? new AbortController().signal : signal;
+      const count = await removeOwned(api, owned, cleanupSignal);
+      clearProgress();
       printStderr(`deleted ${formatCount(count, "object")} that this run created, and everything in its namespaces`);
     }
     server.close();

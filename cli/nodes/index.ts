@@ -111,6 +111,23 @@ async function resolvePools({ count = 3, nodePools, namePrefix }: NodesFlags): P
   return readNodePools(nodePools);
 }
 
+/**
+ * Prints the node counts when they change, which happens as other processes join and leave. A change is printed once
+ * two consecutive polls agree.
+ */
+function printCountChanges(initialCounts: string, describeCounts: () => string): NodeJS.Timeout {
+  let printedCounts = initialCounts;
+  let previousCounts = initialCounts;
+  return setInterval(() => {
+    const currentCounts = describeCounts();
+    if (currentCounts === previousCounts && currentCounts !== printedCounts) {
+      printedCounts = currentCounts;
+      print(currentCounts);
+    }
+    previousCounts = currentCounts;
+  }, POLL_INTERVAL_MS);
+}
+
 async function nodes(flags: NodesFlags): Promise<void> {
   const started = performance.now();
   const signalled = untilSignal();
@@ -118,6 +135,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   const target = await connectTo(flags.kubeconfig, flags.context);
   if (flags.remove) return print(`${await removeNodes(target)} simulated nodes removed`);
   await confirmRealNodes(target, flags.yes === true);
+
   const progress = await spinner();
   // Import the cluster code lazily, so that it does not slow down `--help`.
   const { joinCluster } = await import("../../cluster/remote-nodes/index.js");
@@ -139,24 +157,16 @@ async function nodes(flags: NodesFlags): Promise<void> {
     progress.fail();
     throw error;
   });
+
   const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
   const describeCounts = (): string =>
     `${joined.count().own} of ${joined.count().all} simulated nodes run in this process`;
-  let printedCounts = describeCounts();
-  progress.done(`${printedCounts} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
+  const counts = describeCounts();
+  progress.done(`${counts} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));
   releaseMemoryWhenIdle();
-  // The node counts change as other processes join and leave. Print them again once they are the same in two
-  // consecutive polls.
-  let previousCounts = printedCounts;
-  const pollTimer = setInterval(() => {
-    const currentCounts = describeCounts();
-    if (currentCounts === previousCounts && currentCounts !== printedCounts) {
-      printedCounts = currentCounts;
-      print(currentCounts);
-    }
-    previousCounts = currentCounts;
-  }, POLL_INTERVAL_MS);
+
+  const pollTimer = printCountChanges(counts, describeCounts);
   await signalled;
   clearInterval(pollTimer);
   printStderr("", "Stopping. The Node objects stay: `mockube nodes --remove` removes them");

@@ -23,10 +23,12 @@ export interface UpRequest {
   readonly name?: string;
   /** Whether the state folder already has a cluster. */
   readonly exists: boolean;
+  /** The options that earlier starts recorded in the state folder. */
   readonly previous?: UpOptionsRecord;
 }
 
 export interface UpPlan {
+  /** The effective options, including the defaults. */
   readonly flags: UpFlags;
   /** The options from the command line and the config file. */
   readonly specified: FlagValues;
@@ -38,6 +40,7 @@ export interface UpPlan {
   readonly changed: FlagValues;
   /** Whether the options are known to be those of the last start. */
   readonly isUnchanged: boolean;
+  /** What to record in the state folder for the next start. */
   readonly record: UpOptionsRecord;
 }
 
@@ -58,13 +61,17 @@ export function planUp({ commandLine, config, state, name, exists, previous }: U
   // Ignore `fromSnapshot` for an existing cluster, so that the same config file works for restarts.
   const fromFile = filterFlags(config ?? {}, (key) => !(exists && key === "fromSnapshot"));
   const specified = overrideFlags(fromFile, commandLine);
-  const saved = name === undefined || config ? undefined : previous?.saved;
+  const isNamed = name !== undefined;
+  const saved = isNamed && !config ? previous?.saved : undefined;
   const options = overrideFlags(recordable(saved ?? {}), specified);
-  const defaults: DefaultedFlags = { ...FLAG_DEFAULTS, ...(name === undefined ? {} : FREE_PORTS) };
+  const defaults: DefaultedFlags = { ...FLAG_DEFAULTS, ...(isNamed ? FREE_PORTS : {}) };
+
   const current = recordable(options);
   const last = previous?.lastStart ?? current;
+  const effectiveValue = (values: FlagValues, key: FlagKey): unknown => values[key] ?? defaults[key] ?? false;
   const differsFromLastStart = (key: FlagKey): boolean =>
-    !isDeepStrictEqual(last[key] ?? defaults[key] ?? false, current[key] ?? defaults[key] ?? false);
+    !isDeepStrictEqual(effectiveValue(last, key), effectiveValue(current, key));
+
   return {
     flags: { ...defaults, ...options, state, name },
     specified,
@@ -72,20 +79,25 @@ export function planUp({ commandLine, config, state, name, exists, previous }: U
     dropped: filterFlags(last, (key) => !(key in specified) && differsFromLastStart(key)),
     changed: filterFlags(current, (key) => key in specified && differsFromLastStart(key)),
     isUnchanged: previous !== undefined && !flagKeys({ ...last, ...current }).some(differsFromLastStart),
-    record: { lastStart: current, saved: name === undefined ? undefined : (saved ?? current) },
+    record: { lastStart: current, saved: isNamed ? (saved ?? current) : undefined },
   };
 }
 
 /** The list and map flags that take one comma-separated argument, instead of being repeated. */
 const COMMA_SEPARATED: readonly FlagKey[] = ["controllers", "dnsExtra"];
 
+/** Converts a flag's value to text, with one item for each element of a list or entry of a map. */
+function formatItems(key: FlagKey, value: FlagValues[FlagKey]): string[] {
+  if (Array.isArray(value)) return value.map(String);
+  if (typeof value !== "object") return [String(value)];
+  return Object.entries(value).map(([name, item]) => `${name}=${key === "image" ? fileURLToPath(item) : item}`);
+}
+
 function formatFlag(key: FlagKey, value: FlagValues[FlagKey]): string[] {
   if (typeof value === "boolean") return [`--${value ? "" : "no-"}${flagName(key)}`];
-  const items =
-    typeof value === "object" && !Array.isArray(value)
-      ? Object.entries(value).map(([name, item]) => `${name}=${key === "image" ? fileURLToPath(item) : item}`)
-      : [value].flat().map(String);
-  return (COMMA_SEPARATED.includes(key) ? [items.join(",")] : items).map((item) => `--${flagName(key)} ${quote(item)}`);
+  const items = formatItems(key, value);
+  const args = COMMA_SEPARATED.includes(key) ? [items.join(",")] : items;
+  return args.map((arg) => `--${flagName(key)} ${quote(arg)}`);
 }
 
 /** Formats options as a command line. Returns "" if there are none. */

@@ -70,6 +70,9 @@ function writeRecordIfMissing(file: string, text: string): void {
 
 const hashOf = (key: string): string => digest(key).slice(0, 32);
 
+const folderNameOf = ({ metadata: { name = "" } }: PersistentVolume): string | undefined =>
+  isDiskFolderName(name) ? name : undefined;
+
 /** Lists the folders in `volumes/` that belong to recorded disks, plus the folder of the records. */
 export function recordedDiskFolders(root: string): string[] {
   const records = join(root, ".disks", "by-folder");
@@ -85,8 +88,6 @@ export function createDiskFolders(root: string): DiskFolders {
     writeRecordIfMissing(folderRecordPath(folder), hashOf(key));
     writeRecordIfMissing(keyRecordPath(hashOf(key)), folder);
   };
-  const folderNameOf = ({ metadata: { name = "" } }: PersistentVolume): string | undefined =>
-    isDiskFolderName(name) ? name : undefined;
 
   /**
    * Whether the folder named after a volume holds its files. Earlier releases gave each volume its own folder even if
@@ -94,7 +95,8 @@ export function createDiskFolders(root: string): DiskFolders {
    */
   const ownsFolder = (volume: PersistentVolume, { key }: DiskIdentity, name: string): boolean => {
     const ownerHash = readRecord(folderRecordPath(name));
-    return ownerHash === undefined ? !hasUserPath(volume) && hasFiles(join(root, name)) : ownerHash === hashOf(key);
+    if (ownerHash !== undefined) return ownerHash === hashOf(key);
+    return !hasUserPath(volume) && hasFiles(join(root, name));
   };
 
   /**
@@ -108,20 +110,24 @@ export function createDiskFolders(root: string): DiskFolders {
       const folder = recordedFolderOf(key);
       if (folder) return { folder, path };
     }
-    const folders = disk.isProvisionedAs && existsSync(root) ? readdirSync(root) : [];
-    const folder = folders.find((name) => disk.isProvisionedAs?.(name));
+    if (!disk.isProvisionedAs || !existsSync(root)) return undefined;
+    const folder = readdirSync(root).find((name) => disk.isProvisionedAs?.(name));
     return folder === undefined ? undefined : { folder };
   };
 
   const find = (volume: PersistentVolume): DiskLocation | undefined => {
     const disk = identifyDisk(volume);
     const name = folderNameOf(volume);
-    if (!disk) return name === undefined ? undefined : { folder: name };
-    // A provisioned disk normally uses the folder named after its volume. But an imported volume starts without a
-    // folder, so another volume on the same disk may have been assigned one first.
-    if (name && disk.isProvisionedAs?.(name))
-      return { folder: existsSync(join(root, name)) ? name : (recordedFolderOf(disk.key) ?? name) };
-    return name && ownsFolder(volume, disk, name) ? { folder: name } : findByDisk(disk);
+    if (name === undefined) return disk ? findByDisk(disk) : undefined;
+    if (!disk) return { folder: name };
+
+    if (disk.isProvisionedAs?.(name)) {
+      // A provisioned disk normally uses the folder named after its volume. But an imported volume starts without a
+      // folder, so another volume on the same disk may have been assigned one first.
+      if (existsSync(join(root, name))) return { folder: name };
+      return { folder: recordedFolderOf(disk.key) ?? name };
+    }
+    return ownsFolder(volume, disk, name) ? { folder: name } : findByDisk(disk);
   };
 
   return {
@@ -133,6 +139,7 @@ export function createDiskFolders(root: string): DiskFolders {
       // An unshared disk, a nested NFS export and a provisioned disk can all be found again without a record.
       if (location && (!disk || location.path || disk.isProvisionedAs?.(location.folder))) return location;
       if (!disk) throw new Error("the volume has neither a name nor a disk");
+
       // The folder name may still belong to the retained disk of an earlier volume with this name.
       const isNameFree = name !== undefined && readRecord(folderRecordPath(name)) === undefined;
       const folder = location?.folder ?? (isNameFree ? name : `disk_${hashOf(disk.key)}`);

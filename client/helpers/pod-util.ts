@@ -28,6 +28,7 @@ export function withPodCondition(pod: Pod, condition: PodCondition, now: string)
   const old = podCondition(pod, condition.type);
   if (old?.status === condition.status && old.reason === condition.reason && old.message === condition.message)
     return undefined;
+
   const { type, status, reason, message, observedGeneration = pod.metadata.generation } = condition;
   const next: PodCondition = {
     type,
@@ -38,7 +39,7 @@ export function withPodCondition(pod: Pod, condition: PodCondition, now: string)
     ...(reason ? { reason } : {}),
     ...(message ? { message } : {}),
   };
-  return old ? conditions.map((condition) => (condition === old ? next : condition)) : [...conditions, next];
+  return old ? conditions.map((existing) => (existing === old ? next : existing)) : [...conditions, next];
 }
 
 export const isPodReady = (pod: Pod): boolean => podCondition(pod, "Ready")?.status === "True";
@@ -84,13 +85,15 @@ export function nextAvailabilityCheck(pods: readonly Pod[], minReadySeconds: num
 export function maxRestarts(pod: Pod): { regular: number; sidecar: number } {
   let regular = 0;
   for (const status of pod.status?.containerStatuses ?? []) regular = Math.max(regular, status.restartCount ?? 0);
+
   const sidecars = new Set(
     (pod.spec.initContainers ?? [])
       .filter((container) => container.restartPolicy === "Always")
       .map((container) => container.name),
   );
   let sidecar = 0;
-  for (const status of pod.status?.initContainerStatuses ?? [])
+  for (const status of pod.status?.initContainerStatuses ?? []) {
     if (sidecars.has(status.name)) sidecar = Math.max(sidecar, status.restartCount ?? 0);
+  }
   return { regular, sidecar };
 }

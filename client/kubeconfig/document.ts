@@ -16,18 +16,28 @@ export interface KubeconfigDocument {
   text(): string;
 }
 
+/** Matches a section whose first item is indented, ignoring any blank lines and comments before that item. */
+const INDENTED_SECTION = /^(?:clusters|users|contexts):[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\n)*[ \t]+- /m;
+
+const isYamlNull = (node: unknown): boolean => isScalar(node) && ["", "~", "null"].includes(String(node.value ?? ""));
+
+const indexByName = (items: YAMLSeq, name: string): number =>
+  items.items.findIndex((item) => isMap(item) && item.get("name") === name);
+
 /** Parses a kubeconfig for editing. Throws KubeconfigError if kubectl could not parse it either. */
 export function openKubeconfig(text: string): KubeconfigDocument {
   // The failsafe schema keeps all scalars as strings, so that 012 is not rewritten as 12.
   const document = parseDocument(text, { schema: "failsafe" });
   const reason = document.errors[0]?.message.split("\n")[0].replace(/:$/, "");
   if (reason) throw new KubeconfigError(reason);
+
   document.contents ??= document.createNode({ apiVersion: "v1", kind: "Config" }) as never;
   const root = document.contents as Node;
   if (!isMap(root)) throw new KubeconfigError("it is not a YAML mapping");
   const kind = root.get("kind");
   if (kind !== undefined && kind !== "Config")
     throw new KubeconfigError(`it contains an object of kind ${String(kind)}`);
+
   // A kubeconfig in JSON parses as a YAML flow mapping. New nodes must use that style too.
   const isJson = root.flow === true;
   const createNode = (value: unknown): Node => quoteAmbiguousScalars(document.createNode(value, { flow: isJson }));
@@ -37,15 +47,13 @@ export function openKubeconfig(text: string): KubeconfigDocument {
       if (found.items.length === 0) found.flow = isJson;
       return found;
     }
-    if (found !== undefined && !(isScalar(found) && ["", "~", "null"].includes(String(found.value ?? ""))))
-      throw new KubeconfigError(`${name} is not a list`);
+    if (found !== undefined && !isYamlNull(found)) throw new KubeconfigError(`${name} is not a list`);
     const created = new YAMLSeq(document.schema);
     created.flow = isJson;
     root.set(name, created);
     return created;
   };
-  const indexByName = (items: YAMLSeq, name: string): number =>
-    items.items.findIndex((item) => isMap(item) && item.get("name") === name);
+
   return {
     config: () => readEntries(document),
     put(section, name, field, value) {
@@ -59,17 +67,16 @@ export function openKubeconfig(text: string): KubeconfigDocument {
       const index = indexByName(items, name);
       if (index >= 0) items.delete(index);
     },
-    setServer: (cluster, server) =>
-      root.setIn(
-        ["clusters", indexByName(getOrCreateSection("clusters"), cluster), "cluster", "server"],
-        createNode(server),
-      ),
+    setServer(cluster, server) {
+      const index = indexByName(getOrCreateSection("clusters"), cluster);
+      root.setIn(["clusters", index, "cluster", "server"], createNode(server));
+    },
     setCurrent: (context) => root.set("current-context", createNode(context)),
     text() {
       const serialized = document.toString({
         lineWidth: 0,
-        // Indent lists only if the first item of a section is indented in the original. kubectl does not indent them.
-        indentSeq: /^(?:clusters|users|contexts):[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\n)*[ \t]+- /m.test(text),
+        // Indent lists only if the original does. kubectl does not indent them.
+        indentSeq: INDENTED_SECTION.test(text),
         ...(isJson ? { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "QUOTE_DOUBLE" } : {}),
       });
       return text.includes("\r\n") ? serialized.replace(/\r?\n/g, "\r\n") : serialized;
@@ -95,17 +102,16 @@ function readEntries(document: Document): KubeconfigEntries {
   };
 }
 
+const PLAIN_WORD = /^[A-Za-z][\w./:@+=-]*$/;
+const YAML_KEYWORD = /^(true|false|null|yes|no|on|off|y|n)$/i;
+
 /** Quotes strings that YAML would otherwise parse as another type. */
 function quoteAmbiguousScalars<T extends Node>(node: T): T {
   visit(node, {
-    Scalar(key, scalar) {
-      if (
-        key === "key" ||
-        (/^[A-Za-z][\w./:@+=-]*$/.test(String(scalar.value)) &&
-          !/^(true|false|null|yes|no|on|off|y|n)$/i.test(String(scalar.value)))
-      )
-        return;
-      scalar.type = "QUOTE_DOUBLE";
+    Scalar(position, scalar) {
+      if (position === "key") return;
+      const value = String(scalar.value);
+      if (!PLAIN_WORD.test(value) || YAML_KEYWORD.test(value)) scalar.type = "QUOTE_DOUBLE";
     },
   });
   return node;

@@ -49,6 +49,7 @@ export function putCluster(
   // If the cluster's context is already current, keep the previous context that was recorded for it.
   const previous =
     config.current === context ? readOwnerExtension(oldContext)?.previousContext : config.current || undefined;
+
   const fields = clusterFields(connection);
   // Keep user settings such as the namespace only if the CA shows that this is the same cluster.
   const isSameCluster =
@@ -56,6 +57,7 @@ export function putCluster(
     fields["certificate-authority-data"];
   // If this replaces a different cluster of the same name, remove that cluster's users and their contexts.
   if (!isSameCluster && oldContext) removeUsers(document, userContexts(config, [oldContext]));
+
   document.put("clusters", cluster, "cluster", fields);
   document.put("users", user, "user", adminFields(connection));
   document.put("contexts", context, "context", {
@@ -68,20 +70,26 @@ export function putCluster(
   return { text: document.text(), context, previous };
 }
 
-const withOwnerExtension = (context: KubeconfigItem | undefined, ownerExtension: OwnerExtension): KubeconfigItem[] => [
-  ...contextExtensions(context).filter((extension) => extension.name !== NAME),
-  {
-    name: NAME,
-    extension: Object.fromEntries(
-      Object.entries(ownerExtension).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),
-    ),
-  },
-];
+/** Returns the extensions of a context, with mockube's extension added or replaced. */
+function withOwnerExtension(context: KubeconfigItem | undefined, ownerExtension: OwnerExtension): KubeconfigItem[] {
+  const otherExtensions = contextExtensions(context).filter((extension) => extension.name !== NAME);
+  const fields = Object.entries(ownerExtension)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => [key, String(value)]);
+  return [...otherExtensions, { name: NAME, extension: Object.fromEntries(fields) }];
+}
 
 /** The contexts that were removed, and the context that is current now. */
 export interface RemovedContexts {
   readonly contexts: readonly string[];
   readonly current?: string;
+}
+
+/** The contexts of a kubeconfig, grouped by what the removal of clusters does to them. */
+interface KubeconfigRemoval {
+  readonly removedAdminContexts: readonly KubeconfigItem[];
+  readonly removedUserContexts: readonly KubeconfigItem[];
+  readonly remaining: readonly KubeconfigItem[];
 }
 
 /**
@@ -96,61 +104,77 @@ export function removeClusters(
   const document = openKubeconfig(text);
   const config = document.config();
   const removedAdminContexts = config.contexts.filter((context) => {
-    const ownerExtension = readOwnerExtension(context);
-    if (stateFolder !== undefined)
-      return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, stateFolder);
-    const names = ownedEntryNames(context);
-    // Older releases wrote no owner extension, so also recognize entries by their names and their CA.
-    return (
-      ownerExtension !== undefined ||
-      (names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster)))
-    );
+    if (stateFolder === undefined) return isOurAdminContext(config, context);
+    const state = readOwnerExtension(context)?.state;
+    return state !== undefined && isSameFolder(state, stateFolder);
   });
   if (removedAdminContexts.length === 0) return { text, contexts: [], current: config.current };
-  /** The user contexts that belong to the removed clusters. */
+
   const removedUserContexts = userContexts(config, removedAdminContexts);
   const remaining = config.contexts.filter(
     (context) => !removedAdminContexts.includes(context) && !removedUserContexts.includes(context),
   );
-  /** Follows the chain of previous contexts to the first context that is not being removed. */
-  const findSurvivingContext = (name: string | undefined): string => {
-    const seen = new Set<string>();
-    for (
-      let current = name;
-      current && !seen.has(current);
-      current = readOwnerExtension(findByName(removedAdminContexts, current))?.previousContext
-    ) {
-      seen.add(current);
-      if (findByName(remaining, current)) return current;
-    }
-    return "";
-  };
+  const removal = { removedAdminContexts, removedUserContexts, remaining };
+
   for (const context of removedAdminContexts) removeClusterEntries(document, context);
   removeUsers(document, removedUserContexts);
-  // Repair the `previousContext` links that point to a removed context.
-  for (const context of remaining) {
-    const ownerExtension = readOwnerExtension(context);
-    if (ownerExtension?.previousContext && findByName(removedAdminContexts, ownerExtension.previousContext))
-      document.put("contexts", String(context.name), "context", {
-        ...itemFields(context, "context"),
-        extensions: withOwnerExtension(context, {
-          ...ownerExtension,
-          previousContext: findSurvivingContext(ownerExtension.previousContext) || undefined,
-        }),
-      });
-  }
-  // A user context records no previous context, so follow the chain from its cluster's administrator context.
-  const currentUserContext = findByName(removedUserContexts, config.current);
-  const chainStart = currentUserContext
-    ? removedAdminContexts.find((context) => isUserOf(currentUserContext, [context]))?.name
-    : config.current;
-  const current = findByName(removedAdminContexts, chainStart) ? findSurvivingContext(chainStart) : config.current;
+  repairPreviousContextLinks(document, removal);
+  const current = chooseCurrentContext(config.current, removal);
   if (current !== config.current) document.setCurrent(current ?? "");
   return {
     text: document.text(),
     contexts: [...removedAdminContexts, ...removedUserContexts].map((context) => String(context.name)),
     current,
   };
+}
+
+function isOurAdminContext(config: KubeconfigEntries, context: KubeconfigItem): boolean {
+  if (readOwnerExtension(context)) return true;
+  // Older releases wrote no owner extension, so also recognize entries by their names and their CA.
+  const names = ownedEntryNames(context);
+  return names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster));
+}
+
+/**
+ * Follows the chain of previous contexts to the first context that is not being removed. Returns "" if there is none.
+ */
+function findSurvivingContext(
+  start: string | undefined,
+  { removedAdminContexts, remaining }: KubeconfigRemoval,
+): string {
+  const seen = new Set<string>();
+  let name = start;
+  while (name && !seen.has(name)) {
+    if (findByName(remaining, name)) return name;
+    seen.add(name);
+    name = readOwnerExtension(findByName(removedAdminContexts, name))?.previousContext;
+  }
+  return "";
+}
+
+/** Updates each `previousContext` that points to a removed context. */
+function repairPreviousContextLinks(document: KubeconfigDocument, removal: KubeconfigRemoval): void {
+  for (const context of removal.remaining) {
+    const ownerExtension = readOwnerExtension(context);
+    const oldLink = ownerExtension?.previousContext;
+    if (!oldLink || !findByName(removal.removedAdminContexts, oldLink)) continue;
+
+    const previousContext = findSurvivingContext(oldLink, removal) || undefined;
+    document.put("contexts", String(context.name), "context", {
+      ...itemFields(context, "context"),
+      extensions: withOwnerExtension(context, { ...ownerExtension, previousContext }),
+    });
+  }
+}
+
+function chooseCurrentContext(current: string | undefined, removal: KubeconfigRemoval): string | undefined {
+  const { removedAdminContexts, removedUserContexts } = removal;
+  // A user context records no previous context, so follow the chain from its cluster's administrator context.
+  const currentUserContext = findByName(removedUserContexts, current);
+  const chainStart = currentUserContext
+    ? removedAdminContexts.find((context) => isUserOf(currentUserContext, [context]))?.name
+    : current;
+  return findByName(removedAdminContexts, chainStart) ? findSurvivingContext(chainStart, removal) : current;
 }
 
 /** Whether a kubeconfig contains only mockube entries. Returns false for an invalid kubeconfig. */
@@ -168,7 +192,10 @@ const userContexts = ({ contexts }: KubeconfigEntries, adminContexts: readonly K
   contexts.filter((context) => !adminContexts.includes(context) && isUserOf(context, adminContexts));
 
 function removeUsers(document: KubeconfigDocument, users: readonly KubeconfigItem[]): void {
-  for (const { name } of users) for (const list of ["contexts", "users"] as const) document.remove(list, String(name));
+  for (const { name } of users) {
+    document.remove("contexts", String(name));
+    document.remove("users", String(name));
+  }
 }
 
 function removeClusterEntries(document: KubeconfigDocument, context: KubeconfigItem): void {

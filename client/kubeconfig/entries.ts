@@ -28,6 +28,7 @@ interface KubeconfigNames {
 /** Whether the cluster with this owner extension and server URL no longer exists. */
 export type IsClusterGone = (ownerExtension: OwnerExtension, server: string) => boolean;
 
+/** Returns the object in a field of an entry, such as its `cluster`. Returns an empty object if there is none. */
 export const itemFields = (item: KubeconfigItem | undefined, field: string): Readonly<Record<string, unknown>> => {
   const value = item?.[field];
   return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
@@ -50,8 +51,11 @@ export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerEx
 
 export const findByName = (list: readonly KubeconfigItem[], name: unknown): KubeconfigItem | undefined =>
   list.find((item) => item?.name === name);
-const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
-  String(itemFields(findByName(config.clusters, itemFields(context, "context").cluster), "cluster").server);
+
+function contextServer(config: KubeconfigEntries, context: KubeconfigItem): string {
+  const cluster = findByName(config.clusters, itemFields(context, "context").cluster);
+  return String(itemFields(cluster, "cluster").server);
+}
 
 /**
  * Chooses the names of a cluster's kubeconfig entries. Reuses the existing names if the cluster is already in the file.
@@ -62,11 +66,12 @@ export function chooseEntryNames(
   { state }: KubeconfigOwner,
   isGone: IsClusterGone,
 ): KubeconfigNames {
-  const existingContext =
-    state === undefined
-      ? undefined
-      : config.contexts.find((context) => readOwnerExtension(context)?.state === state && ownedEntryNames(context));
-  if (existingContext) return ownedEntryNames(existingContext) as KubeconfigNames;
+  if (state !== undefined) {
+    const ownContexts = config.contexts.filter((context) => readOwnerExtension(context)?.state === state);
+    const existingNames = ownContexts.map(ownedEntryNames).find((names) => names !== undefined);
+    if (existingNames) return existingNames;
+  }
+
   const preferred = preferredContextName(state);
   for (let suffix = 1; ; suffix++) {
     const name = suffix === 1 ? preferred : `${preferred}-${suffix}`;
@@ -82,33 +87,38 @@ export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | unde
   const { cluster, user } = itemFields(context, "context");
   if (typeof cluster !== "string" || user !== adminUserName(cluster)) return undefined;
   const names = [NAME, preferredContextName(readOwnerExtension(context)?.state)];
-  if (!names.includes(cluster) && !names.includes(cluster.replace(/-\d+$/, ""))) return undefined;
+  const withoutSuffix = cluster.replace(/-\d+$/, "");
+  if (!names.includes(cluster) && !names.includes(withoutSuffix)) return undefined;
   return { context: String(context.name), cluster, user };
+}
+
+/**
+ * Whether the administrator's user entry for a cluster name may be overwritten. It may if it has only a token. It may
+ * also have a client certificate, but only if mockube wrote the matching context.
+ */
+function canOverwriteUser(config: KubeconfigEntries, name: string): boolean {
+  const user = findByName(config.users, adminUserName(name));
+  const hasOurContext = config.contexts.some(
+    (item) => ownedEntryNames(item)?.cluster === name && readOwnerExtension(item),
+  );
+  const overwritableFields = hasOurContext ? ["token", "client-certificate-data", "client-key-data"] : ["token"];
+  return Object.keys(itemFields(user, "user")).every((field) => overwritableFields.includes(field));
 }
 
 /** Whether a name is unused, or used only by a mockube cluster that no longer exists. */
 function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClusterGone): boolean {
   const cluster = findByName(config.clusters, name);
   if (cluster && !hasOurCA(cluster)) return false;
-  const user = findByName(config.users, adminUserName(name));
-  // A user entry may be overwritten if it has only a token. It may also have a client certificate, but only if mockube
-  // wrote the matching context.
-  const hasOurContext = config.contexts.some(
-    (item) => ownedEntryNames(item)?.cluster === name && readOwnerExtension(item),
-  );
-  const overwritableFields = hasOurContext ? ["token", "client-certificate-data", "client-key-data"] : ["token"];
-  if (user && Object.keys(itemFields(user, "user")).some((field) => !overwritableFields.includes(field))) return false;
+  if (!canOverwriteUser(config, name)) return false;
+
   // Every context that uses the name must be a mockube context that can be replaced.
   return config.contexts.every((context) => {
-    const names = ownedEntryNames(context);
-    if (context.name !== name && names?.cluster !== name) return true;
+    const belongsToNamedCluster = ownedEntryNames(context)?.cluster === name;
+    if (!belongsToNamedCluster) return context.name !== name;
     const ownerExtension = readOwnerExtension(context);
     // A context can be replaced if its cluster is gone, or if it has no owner extension because an older release or the
     // user wrote it.
-    return (
-      names?.cluster === name &&
-      (ownerExtension === undefined || isGone(ownerExtension, contextServer(config, context)))
-    );
+    return ownerExtension === undefined || isGone(ownerExtension, contextServer(config, context));
   });
 }
 

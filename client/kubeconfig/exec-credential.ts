@@ -18,6 +18,11 @@ export interface ExecCredential {
   readonly key?: string;
 }
 
+interface ExpiringExecCredential extends ExecCredential {
+  /** The expiry time in milliseconds since the epoch, or Infinity if there is none. */
+  readonly expires: number;
+}
+
 export interface ExecPlugin {
   /**
    * Returns the current credentials. Runs the plugin on the first call and whenever they have expired. Rejects with a
@@ -53,17 +58,19 @@ export function execPlugin(
 ): ExecPlugin {
   if (!VERSIONS.includes(config.apiVersion))
     throw new KubeconfigError(`exec plugin: invalid apiVersion "${config.apiVersion}"`);
-  let latestRun: Promise<ExecCredential & { readonly expires: number }> | undefined;
-  const fetchCredential = async () => {
+
+  const fetchCredential = async (): Promise<ExpiringExecCredential> => {
     const interactive = isInteractive(effectiveInteractiveMode(config));
     const spec = { ...(config.provideClusterInfo && { cluster: toExecCluster(cluster, ca) }), interactive };
     const execInfo = JSON.stringify({ kind: "ExecCredential", apiVersion: config.apiVersion, spec });
     return parseExecCredential(await runPlugin(config, execInfo, interactive), config.apiVersion);
   };
-  const renew = (): NonNullable<typeof latestRun> => {
+
+  let latestRun: Promise<ExpiringExecCredential> | undefined;
+  const renew = (): Promise<ExpiringExecCredential> => {
     const pending = fetchCredential();
     latestRun = pending;
-    // after an error, the next call runs the command again
+    // After an error, the next call runs the command again.
     pending.catch(() => {
       if (latestRun === pending) latestRun = undefined;
     });
@@ -119,21 +126,20 @@ function runPlugin(
     child.stdout?.setEncoding("utf8").on("data", (part: string) => {
       text += part;
     });
-    child.on("error", ({ code, message }: NodeJS.ErrnoException) =>
-      code === "ENOENT"
-        ? fail(`executable ${command} not found`, NOT_INSTALLED_HINT + (installHint && `\n\n${installHint}`))
-        : fail(message),
-    );
-    child.on("close", (code) =>
-      code === 0 ? resolve(text) : fail(`executable ${command} failed with exit code ${code ?? -1}`),
-    );
+
+    child.on("error", ({ code, message }: NodeJS.ErrnoException) => {
+      const hint = installHint ? `${NOT_INSTALLED_HINT}\n\n${installHint}` : NOT_INSTALLED_HINT;
+      if (code === "ENOENT") fail(`executable ${command} not found`, hint);
+      else fail(message);
+    });
+    child.on("close", (code) => {
+      if (code === 0) resolve(text);
+      else fail(`executable ${command} failed with exit code ${code ?? -1}`);
+    });
   });
 }
 
-async function parseExecCredential(
-  output: string,
-  expectedVersion: string,
-): Promise<ExecCredential & { readonly expires: number }> {
+async function parseExecCredential(output: string, expectedVersion: string): Promise<ExpiringExecCredential> {
   const { value } = await yamlToJson(output).catch((error: Error) => {
     throw new CredentialError(`decoding stdout: ${error.message}`);
   });
@@ -146,6 +152,7 @@ async function parseExecCredential(
     );
   if (typeof status !== "object" || status === null)
     throw new CredentialError("exec plugin didn't return a status field");
+
   const {
     token,
     clientCertificateData: cert,

@@ -151,11 +151,12 @@ export function decodeKubeconfig(value: unknown): Kubeconfig {
     throw new KubeconfigError(
       `it contains ${jsonTypeName(value) === "array" ? "a list" : "a scalar"}, not a kubeconfig`,
     );
-  const { kind, apiVersion } = value ?? {};
-  if ((kind || "Config") !== "Config" || (apiVersion || "v1") !== "v1")
-    throw new KubeconfigError(
-      `no kind "${String(kind || "Config")}" is registered for version "${String(apiVersion || "v1")}"`,
-    );
+
+  const kind = value?.kind || "Config";
+  const apiVersion = value?.apiVersion || "v1";
+  if (kind !== "Config" || apiVersion !== "v1")
+    throw new KubeconfigError(`no kind "${String(kind)}" is registered for version "${String(apiVersion)}"`);
+
   const config = CONFIG.read(value, { struct: "Config", path: "" });
   for (const field of ["clusters", "users", "contexts"] as const) {
     const names = config[field].map(({ name }) => name);

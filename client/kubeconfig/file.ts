@@ -22,17 +22,19 @@ export async function modifyKubeconfig(
   fs.mkdirSync(path.dirname(target), { recursive: true });
   const stats = fs.statSync(target, { throwIfNoEntry: false });
   if (stats?.isDirectory()) throw new KubeconfigError(`${file} is a folder, not a kubeconfig`);
-  // a pipe or a device is written to directly, because it must not be replaced by a file
+  // Write directly to a pipe or a device, because it must not be replaced by a file.
   if (stats && !stats.isFile()) return fs.writeFileSync(target, await change(""));
   if (stats) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
+
   // Optimistic concurrency: prepare the new file without the lock, and retry if the old one has changed meanwhile.
-  for (const deadline = performance.now() + LOCK_WAIT_MS; ; ) {
+  const deadline = performance.now() + LOCK_WAIT_MS;
+  for (;;) {
     const oldBytes = readOrEmpty(target);
     const newText = await change(decodeKubeconfigText(file, oldBytes));
     if (newText === oldBytes.toString()) return;
     const replacement = writeReplacement(target, newText, stats);
     try {
-      // hold the lock as briefly as possible, because a killed process leaves the lock file behind
+      // Hold the lock as briefly as possible, because a killed process leaves the lock file behind.
       const isReplaced = await withFileLocks([path.resolve(file), target], deadline, () =>
         replaceIfUnchanged(target, oldBytes, newText, replacement),
       );
@@ -103,14 +105,14 @@ function replaceIfUnchanged(
   { name, hasSameOwner }: ReplacementFile,
 ): boolean {
   if (!readOrEmpty(target).equals(oldBytes)) return false;
-  try {
-    if (hasSameOwner) {
+  if (hasSameOwner) {
+    try {
       fs.renameSync(name, target);
       return true;
+    } catch (error) {
+      // A file that is mounted into a container cannot be replaced, only written to.
+      if ((error as NodeJS.ErrnoException).code !== "EBUSY") throw error;
     }
-  } catch (error) {
-    // a file that is mounted into a container cannot be replaced, only written
-    if ((error as NodeJS.ErrnoException).code !== "EBUSY") throw error;
   }
   // A rename failed or would change the file's owner, so overwrite the file in place.
   fs.writeFileSync(target, text);

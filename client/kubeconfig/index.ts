@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isProcessRunning, isSameFolder } from "../local-machine.js";
-import type { ContextChange } from "./edit.js";
+import type { ContextChange, RemovedContexts } from "./edit.js";
 import type { IsClusterGone } from "./entries.js";
 import { KubeconfigError } from "./error.js";
 import { modifyKubeconfig } from "./file.js";
@@ -25,6 +25,15 @@ const isClusterGone: IsClusterGone = ({ state, pid }, server) => {
   return pid === process.pid ? !runningServers.has(server) : !isProcessRunning(pid);
 };
 
+const SERVER_LINE = /^ {4}server: .*$/m;
+
+/** Whether a kubeconfig is empty, was zeroed by a power failure, or differs from `newText` only in the server URL. */
+function hasNothingToPreserve(oldText: string, newText: string): boolean {
+  if (/^[\s\0]*$/.test(oldText)) return true;
+  const newServerLine = SERVER_LINE.exec(newText)?.[0] ?? "";
+  return oldText.replace(SERVER_LINE, newServerLine) === newText;
+}
+
 /** Adds a cluster to a kubeconfig that may have other entries. Throws KubeconfigError, or the system's errors. */
 export async function writeKubeconfig(
   file: string,
@@ -33,19 +42,16 @@ export async function writeKubeconfig(
 ): Promise<ContextChange> {
   const owner: KubeconfigOwner = state === undefined ? { pid: process.pid } : { state };
   const standalone = renderKubeconfig(connection, owner);
-  const serverLinePattern = /^ {4}server: .*$/m;
   const context = preferredContextName(state);
   let change: ContextChange = { context };
   if (state === undefined) runningServers.add(connection.server);
+
   await modifyKubeconfig(file, async (text) => {
+    // This callback can run more than once, so discard the result of an earlier run.
     change = { context };
-    // Overwrite the whole file if it has nothing to preserve: it is empty, was zeroed by a power failure, or differs
-    // only in the server URL. This avoids loading the YAML library.
-    if (
-      /^[\s\0]*$/.test(text) ||
-      text.replace(serverLinePattern, serverLinePattern.exec(standalone)?.[0] ?? "") === standalone
-    )
-      return standalone;
+    // Overwriting the whole file avoids loading the YAML library.
+    if (hasNothingToPreserve(text, standalone)) return standalone;
+
     const { putCluster } = await import("./edit.js");
     const { text: changed, ...contextChange } = withFileInError(file, () =>
       putCluster(text, connection, owner, isClusterGone),
@@ -66,9 +72,9 @@ export async function addUser(files: readonly string[], user: UserCertificate, n
     files.find((candidate) => existsSync(candidate) && hasCurrent(readFileSync(candidate, "utf8"))) ?? files[0];
   let context = "";
   await modifyKubeconfig(file, (text) => {
-    const { text: changed, ...contextChange } = withFileInError(file, () => putUser(text, user, namespace));
-    context = contextChange.context;
-    return changed;
+    const result = withFileInError(file, () => putUser(text, user, namespace));
+    context = result.context;
+    return result.text;
   });
   return context;
 }
@@ -80,9 +86,9 @@ export const forgetKubeconfig = (server: string): void => void runningServers.de
  * Removes from a kubeconfig the cluster whose state folder is `state`. If `state` is omitted, removes all mockube
  * clusters.
  */
-export async function cleanKubeconfig(file: string, state?: string) {
+export async function cleanKubeconfig(file: string, state?: string): Promise<RemovedContexts> {
   const { removeClusters } = await import("./edit.js");
-  let removed: Omit<ReturnType<typeof removeClusters>, "text"> = { contexts: [] };
+  let removed: RemovedContexts = { contexts: [] };
   await modifyKubeconfig(file, (text) => {
     const { text: changed, ...rest } = withFileInError(file, () => removeClusters(text, state, isSameFolder));
     removed = rest;

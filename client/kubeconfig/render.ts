@@ -72,13 +72,12 @@ preferences: {}
 `;
 }
 
-const renderExtension = (extension: OwnerExtension): string => `    extensions:
-    - name: ${NAME}
-      extension:
-${Object.entries(extension)
-  .filter(([, value]) => value !== undefined)
-  .map(([key, value]) => `        ${key}: ${JSON.stringify(value)}\n`)
-  .join("")}`;
+function renderExtension(extension: OwnerExtension): string {
+  const fields = Object.entries(extension)
+    .filter(([, value]) => value !== undefined)
+    .map(([key, value]) => `        ${key}: ${JSON.stringify(value)}\n`);
+  return `    extensions:\n    - name: ${NAME}\n      extension:\n${fields.join("")}`;
+}
 
 /** The server URL and CA of a cluster. */
 interface ClusterAddress {

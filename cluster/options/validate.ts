@@ -48,12 +48,14 @@ import {
 const isFalsy: OptionPredicate = (value) => !value;
 const anyValue: OptionPredicate = () => true;
 const file: OptionRule = { expected: "a file path", isValid: isNonEmptyString };
+const callback: OptionRule = { expected: "a function", isValid: (value) => typeof value === "function" };
+const CLOCK_NAMES = ["real", "manual", "skipping"];
 
 const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
   corefile: { ...text, expected: "the path of a Corefile" },
   pods: oneOf(PODS_MODES, isFalsy),
   upstream: { expected: "addresses of name servers", isValid: isNonEmptyString },
-  print: { expected: "a function", isValid: (value) => typeof value === "function", isTolerated: isFalsy },
+  print: { ...callback, isTolerated: isFalsy },
   extra: {
     expected: `ports by mode: ${joinWithOr(PODS_MODES)}`,
     isValid: (value) =>
@@ -82,7 +84,7 @@ const POD_SECURITY: Readonly<Record<keyof PodSecuritySettings, OptionRule>> = {
 };
 
 const AUDIT: Readonly<Record<keyof AuditSettings, OptionRule>> = {
-  onEvent: { expected: "a function", isValid: (value) => typeof value === "function" },
+  onEvent: callback,
   lines: {
     expected: `an object: { write, format: ${joinWithOr(quoted(Object.keys(FORMATS)))} }`,
     isValid: (value) =>
@@ -93,17 +95,20 @@ const AUDIT: Readonly<Record<keyof AuditSettings, OptionRule>> = {
     isValid: (value) => isNonEmptyString(value) || isObject(value),
   },
 };
+
 const unknownPlugins = (value: unknown): string[] =>
   isStringList(value) ? (value as string[]).filter((name) => !PLUGINS.includes(name)) : [];
 const plugins: OptionRule = {
   expected: "a list of kube-apiserver's admission plugins",
   isValid: (value) => isStringList(value) && unknownPlugins(value).length === 0,
-  hint: (value) =>
-    unknownPlugins(value)
-      .slice(0, 1)
-      .map((name) => didYouMean(name, PLUGINS).replace(/^ /, ". "))
-      .join(""),
+  hint(value) {
+    const [name] = unknownPlugins(value);
+    // The suggestion starts with a space. Add a period before it, to end the previous sentence.
+    return name === undefined ? "" : didYouMean(name, PLUGINS).replace(/^ /, ". ");
+  },
 };
+
+/** Whether a value is a `[token, user]` pair. */
 const isTokenEntry = (entry: unknown): boolean =>
   Array.isArray(entry) && isNonEmptyString(entry[0]) && isObject(entry[1]) && typeof entry[1].name === "string";
 /** Values that callers use for `true`. */
@@ -174,7 +179,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isTolerated: isFalsy,
   },
   from: { expected: "a file or folder path", isValid: isNonEmptyString },
-  kubeconfig: { ...file, isTolerated: (value) => !value, treatAsUnset: true },
+  kubeconfig: { ...file, isTolerated: isFalsy, treatAsUnset: true },
   controllers: {
     expected: "true, false or a list of controllers",
     isValid: (value) => typeof value === "boolean" || isStringList(value),
@@ -201,10 +206,8 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   webhooks: oneOf(WEBHOOKS_MODES),
   outside: flag,
   clock: {
-    expected: `${quoted(["real", "manual", "skipping"]).join(", ")} or a clock`,
-    isValid: (value) =>
-      ["real", "manual", "skipping"].includes(value as string) ||
-      hasMethods("now", "setTimeout", "clearTimeout")(value),
+    expected: `${quoted(CLOCK_NAMES).join(", ")} or a clock`,
+    isValid: (value) => CLOCK_NAMES.includes(value as string) || hasMethods("now", "setTimeout", "clearTimeout")(value),
     isTolerated: isFalsy,
   },
   audit: within(AUDIT),
@@ -213,7 +216,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     expected: `${within(REQUEST_RECORDING).expected}, true or false`,
     isValid: (value) => typeof value === "boolean" || isObject(value),
   },
-  page: { expected: "a function", isValid: (value) => typeof value === "function" },
+  page: callback,
   lifecycle: { expected: "an object with status and stop", isValid: hasMethods("status", "stop") },
   seed: { expected: "a number", isValid: (value) => !Number.isNaN(Number(value)), isTolerated: anyValue },
   log: {
@@ -221,9 +224,9 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isValid: hasMethods("debug", "info", "warn", "error"),
     isTolerated: isObject,
   },
-  onProgress: { expected: "a function", isValid: (value) => typeof value === "function" },
-  onNotice: { expected: "a function", isValid: (value) => typeof value === "function" },
-  onStateLost: { expected: "a function", isValid: (value) => typeof value === "function" },
+  onProgress: callback,
+  onNotice: callback,
+  onStateLost: callback,
   serviceAccountIssuer: stringList("issuers"),
   serviceAccountKeyFile: stringList("files"),
   serviceAccountSigningKeyFile: file,
@@ -248,7 +251,11 @@ export function validateClusterOptions(options: ClusterOptions): ClusterOptions 
   }
   for (const name of unimplementedPlugins(options.admission?.enable ?? []))
     process.emitWarning(`admission.enable: mockube has no plugin ${name}, so it does nothing`);
-  // Replace nulls, and tolerated values that count as unset, with undefined.
+  return clearUnsetOptions(options);
+}
+
+/** Replaces nulls, and tolerated values that count as unset, with undefined. */
+function clearUnsetOptions(options: ClusterOptions): ClusterOptions {
   const unset = Object.entries(options).filter(([name, value]) => {
     const { treatAsUnset = false, isValid = anyValue } = OPTIONS[name as keyof ClusterOptions] ?? {};
     return value !== undefined && (isUnset(name, value) || (treatAsUnset && !isValid(value)));
@@ -268,5 +275,6 @@ export function validateOptionsStrictly(
   const rules = Object.fromEntries(
     Object.entries(OPTIONS).filter(([name]) => !excluded.includes(name as keyof ClusterOptions)),
   );
-  for (const { text } of findOptionProblems(options, rules, call)) throw new TypeError(text);
+  const [firstProblem] = findOptionProblems(options, rules, call);
+  if (firstProblem) throw new TypeError(firstProblem.text);
 }

@@ -36,7 +36,10 @@ const ACCESS_REVIEWS = v1Resource("authorization.k8s.io", "subjectaccessreviews"
  * The defaults of a kubelet: authentication.webhook.cacheTTL, authorization.webhook.cacheAuthorizedTTL and
  * cacheUnauthorizedTTL.
  */
-const [TOKEN_TTL_MS, AUTHORIZED_TTL_MS, UNAUTHORIZED_TTL_MS] = [120_000, 300_000, 30_000];
+const TOKEN_TTL_MS = 120_000;
+const AUTHORIZED_TTL_MS = 300_000;
+const UNAUTHORIZED_TTL_MS = 30_000;
+
 /** How often the certificate authorities are read again. */
 const CLIENT_CA_REFRESH_MS = 60_000;
 const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
@@ -103,16 +106,19 @@ export async function createKubeletAuth(client: Client, clock: Clock, log: Logge
       currentPem = pem;
     } catch (error) {
       // Log network errors only at debug level, because outage.ts reports them once for all requests.
-      const level = pem === undefined && !hasServerStatus(error) ? "debug" : "warn";
+      const isNetworkError = pem === undefined && !hasServerStatus(error);
+      const level = isNetworkError ? "debug" : "warn";
       log[level]({ error: describeError(error) }, "cannot update the client CAs");
     }
   };
   await refresh();
+
   let timer: Timer;
   const scheduleRefresh = (): void => {
     timer = clock.setTimeout(() => void refresh().then(scheduleRefresh), CLIENT_CA_REFRESH_MS, "periodic");
   };
   scheduleRefresh();
+
   const authenticator: Authenticator = createAuthenticator({
     audiences: DEFAULT_AUDIENCES,
     requests: [clientCertificateAuthenticator(() => clientCas, now)],

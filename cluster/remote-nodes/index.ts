@@ -9,26 +9,27 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as core from "../../api/kinds/schema/api/core.v1.js";
 import { NODES, type Node, PODS, type Pod, SERVICES } from "../../client/api.js";
+import type { Client } from "../../client/client.js";
 import { steadyClock } from "../../client/clock/steady-clock.js";
 import { createActivity } from "../../client/component/activity.js";
 import { createControllerContext, silentLog } from "../../client/component/context.js";
 import { createJournal } from "../../client/component/journal.js";
-import type { Clock, Logger } from "../../client/component/types.js";
+import type { Clock, Logger, RunningController } from "../../client/component/types.js";
 import { isPodTerminal } from "../../client/helpers/pod-util.js";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
-import { createRemoteClient, createRemoteInformers } from "../../client/remote/index.js";
-import { createTransport } from "../../client/remote/transport.js";
+import { createRemoteClient, createRemoteInformers, type RemoteInformers } from "../../client/remote/index.js";
+import { createTransport, type RestTransport } from "../../client/remote/transport.js";
 import type { Programs } from "../../containers/own/types.js";
 import { driversOf } from "../../controllers/volume/index.js";
 import { createNodeProvisioner } from "../../controllers/volume/provisioner/index.js";
 import { startDns } from "../../dns/index.js";
 import type { KubeletOptions, NodePool } from "../../kubelet/index.js";
 import { LEASES, type NodeLease } from "../../kubelet/node/lease.js";
-import { shareByLeases } from "../../kubelet/sharing/index.js";
-import { createOwnNodes } from "../../kubelet/sharing/own-nodes.js";
+import { type Sharing, shareByLeases } from "../../kubelet/sharing/index.js";
+import { createOwnNodes, type OwnNodes } from "../../kubelet/sharing/own-nodes.js";
 import { createUsage } from "../../kubelet/usage.js";
 import { createSimulatedPods } from "../components/simulated-pods.js";
-import { createShutdownStack } from "../shutdown-stack.js";
+import { createShutdownStack, type ShutdownStack } from "../shutdown-stack.js";
 import { reachableAddress } from "./address.js";
 import { apiEndpoints, createApiServerProxy } from "./api-server-proxy.js";
 import { createKubeletAuth } from "./auth.js";
@@ -73,48 +74,59 @@ export interface JoinedNodes {
   stop(): Promise<void>;
 }
 
+const BY_UID = "nodes/uid";
+/**
+ * Caps the backoff, so that status updates resume soon after a long outage. Source:
+ * pkg/kubelet/status/status_manager.go syncPeriod.
+ */
+const MAX_RETRY_DELAY_MS = 10_000;
+
+/** What the parts of this process use to reach the remote cluster. */
+interface RemoteClusterLink {
+  readonly server: RestTransport;
+  readonly client: Client;
+  readonly clusterInformers: RemoteInformers;
+  readonly outages: ReturnType<typeof monitorOutages>;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+/** The kubelets of the nodes that this process owns. */
+interface JoinedKubelets {
+  readonly ownNodes: OwnNodes;
+  /** The local address on which the kubelets listen. */
+  readonly address: string;
+  readonly ports: ReturnType<typeof kubeletPorts>;
+  readonly runningControllers: readonly RunningController[];
+}
+
 /**
  * Generates a Lease holder identity from the sanitized host name and a random suffix, so that it differs across
  * restarts.
  */
-const newIdentity = (): string =>
-  `${
-    os
-      .hostname()
-      .toLowerCase()
-      .replace(/[^a-z0-9]+/g, "-")
-      .replace(/^-|-$/g, "")
-      .slice(0, 40) || "host"
-  }-${Math.random().toString(36).slice(2, 8)}`;
+function newIdentity(): string {
+  const host = os
+    .hostname()
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, "-")
+    .replace(/^-|-$/g, "")
+    .slice(0, 40);
+  const suffix = Math.random().toString(36).slice(2, 8);
+  return `${host || "host"}-${suffix}`;
+}
 
 export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
-  const { access, folder, storageClass, onProgress: progress = () => {}, pace = "brisk", images = "known" } = options;
+  const { folder, storageClass, onProgress: progress = () => {} } = options;
   const shutdown = createShutdownStack();
   try {
-    const clock = options.clock ?? steadyClock();
-    const outages = monitorOutages(options.log ?? silentLog, clock, () => clusterInformers.reconnect());
-    shutdown.add(outages.stop);
-    const { log } = outages;
-    const server = createTransport(access);
-    shutdown.add(() => server.close());
-    const isOnSimulatedNode = ({ spec }: Pod): boolean => {
-      const node = clusterInformers.informer<Node>(NODES).get("", spec.nodeName ?? "");
-      return node !== undefined && isSimulated(node);
-    };
-    const clusterInformers = createRemoteInformers(server, {
-      selections: informerSelections(isOnSimulatedNode),
-      report(error, { resource }) {
-        outages.observe(error);
-        log.warn({ resource, error: error.message }, "cannot list or watch a resource");
-      },
-    });
-    shutdown.add(() => clusterInformers.stop());
-    const client = createRemoteClient(server, { informers: clusterInformers });
+    const link = connectToCluster(options, shutdown);
+    const { client, clusterInformers } = link;
 
     progress("Reading the cluster");
     await clusterInformers.ready([NODES]);
     await clusterInformers.ready(WATCHED_RESOURCES);
     const clusterIPs = serviceNetwork(clusterInformers.informer<core.Service>(SERVICES).get("default", "kubernetes"));
+
     progress("Making the nodes");
     if (storageClass !== "") await ensureStorageClass(client, storageClass);
     const created = await registerNodes(simulatedNodes(options.pools, options.taints), {
@@ -123,119 +135,19 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       clusterIPs,
       pause: (ms) => sleep(ms),
     });
-
-    const ownNodes = createOwnNodes(clusterInformers);
-    const { informers } = ownNodes;
-    const interfaces = os.networkInterfaces();
-    const address =
-      options.address ??
-      reachableAddress(
-        apiEndpoints(clusterInformers)?.addresses ?? [],
-        Object.values(interfaces).flatMap((addresses) => addresses ?? []),
-        await localAddress(server),
-      );
-    const kubeletAuth = await createKubeletAuth(client, clock, log);
-    shutdown.add(() => kubeletAuth.stop());
-    const ports = kubeletPorts(address, kubeletAuth.clients, (node) => pods.server(node));
-    const allPods = clusterInformers.informer<Pod>(PODS);
-    allPods.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
-    const podByUid = (uid: string): Pod | undefined => allPods.byIndex(BY_UID, uid)[0];
-    const isRunningHere = ({ metadata }: Pod): boolean => {
-      const pod = podByUid(metadata.uid ?? "");
-      return pod !== undefined && !isPodTerminal(pod) && ownNodes.has(pod.spec.nodeName ?? "");
-    };
-    const tokens = remoteTokens({ client, clock, log, isRunning: isRunningHere });
-    shutdown.add(tokens.stop);
-    const activity = createActivity();
-    const journal = createJournal(clock);
-    const usage = createUsage(pace, () => informers);
-    await mkdir(folder, { recursive: true });
-    const dns = await startDns({
-      informers: clusterInformers,
-      clock,
-      host: address,
-      port: false,
-      log,
-      random: Math.random,
-      outside: false,
-    });
-    shutdown.add(() => dns.stop());
-    const pods = createSimulatedPods({
-      clock,
-      activity,
-      journal,
-      folder,
-      clusterIPs,
-      usage,
-      pace,
-      images,
-      nameServer: clusterInformers.informer<core.Service>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
-      informers: () => informers,
-      random: Math.random,
-      dns: () => dns,
-      api: () => createApiServerProxy(clusterInformers, access.url),
-      access: { ...kubeletAuth, secure: ports.secure },
-      token: tokens.issue,
-      hasTokens: tokens.ensureTokens,
-      programs: options.programs,
-      containerMode: options.containerMode,
-      shortestStopMs: options.shortestStopMs ?? 0,
-      reach: ports.endpointOf,
-      async waitForComponents(uid) {
-        const pod = podByUid(uid);
-        if (pod) await tokens.prepare(pod);
-      },
-      waitForQuiet: async () => {},
-      // A pod or node that still exists in the cluster may be running in another process.
-      isElsewhere: (kind, name) =>
-        (kind === "pod" ? podByUid(name) : clusterInformers.informer<Node>(NODES).get("", name)) !== undefined,
-    });
-    shutdown.add(() => pods.stop());
-    const context = createControllerContext({
-      client,
-      informers,
-      clock,
-      log,
-      random: Math.random,
-      activity,
-      journal,
-      longestRetryMs: MAX_RETRY_DELAY_MS,
-    });
-    const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
-    const runningControllers = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) =>
-      controller.start(context),
-    );
+    const kubelets = await startKubelets(options, link, clusterIPs, shutdown);
 
     progress("Taking nodes");
-    const acquired = new Set<string>();
-    const sharing = shareByLeases({
-      informers: clusterInformers,
-      // a separate client, so that Lease renewals do not queue behind other writes
-      leases: createRemoteClient(server, { onResult: outages.observe }).resource<NodeLease>(LEASES),
-      ...{ clock, log, random: Math.random, identity: newIdentity(), isShared: isSimulated },
-      ownNodes: {
-        async add(node) {
-          acquired.add(node);
-          await ports.open(node);
-          // The node may have been released while its port was opening.
-          if (acquired.has(node)) ownNodes.add(node);
-          else ports.close(node);
-        },
-        delete(node) {
-          acquired.delete(node);
-          ownNodes.delete(node);
-          ports.close(node);
-        },
-      },
-    });
+    const { sharing, acquired } = startAcquiringNodes(link, kubelets);
     shutdown.add(async () => {
-      for (const controller of runningControllers.reverse()) controller.stop();
+      for (const controller of kubelets.runningControllers.toReversed()) controller.stop();
       await sharing.stop();
     });
     await sharing.firstRun;
+
     return {
       created,
-      address,
+      address: kubelets.address,
       folder,
       count: () => ({
         all: clusterInformers.informer<Node>(NODES).list().filter(isSimulated).length,
@@ -249,12 +161,162 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
   }
 }
 
-const BY_UID = "nodes/uid";
-/**
- * Caps the backoff, so that status updates resume soon after a long outage. Source:
- * pkg/kubelet/status/status_manager.go syncPeriod.
- */
-const MAX_RETRY_DELAY_MS = 10_000;
+function connectToCluster(options: JoinOptions, shutdown: ShutdownStack): RemoteClusterLink {
+  const clock = options.clock ?? steadyClock();
+  const outages = monitorOutages(options.log ?? silentLog, clock, () => clusterInformers.reconnect());
+  shutdown.add(outages.stop);
+  const { log } = outages;
+
+  const server = createTransport(options.access);
+  shutdown.add(() => server.close());
+
+  const isOnSimulatedNode = ({ spec }: Pod): boolean => {
+    const node = clusterInformers.informer<Node>(NODES).get("", spec.nodeName ?? "");
+    return node !== undefined && isSimulated(node);
+  };
+  const clusterInformers = createRemoteInformers(server, {
+    selections: informerSelections(isOnSimulatedNode),
+    report(error, { resource }) {
+      outages.observe(error);
+      log.warn({ resource, error: error.message }, "cannot list or watch a resource");
+    },
+  });
+  shutdown.add(() => clusterInformers.stop());
+
+  const client = createRemoteClient(server, { informers: clusterInformers });
+  return { server, client, clusterInformers, outages, clock, log };
+}
+
+/** Chooses the local address at which the API server can reach the kubelets. */
+async function detectKubeletAddress({ clusterInformers, server }: RemoteClusterLink): Promise<string> {
+  const interfaceAddresses = Object.values(os.networkInterfaces()).flatMap((addresses) => addresses ?? []);
+  const apiServerAddresses = apiEndpoints(clusterInformers)?.addresses ?? [];
+  return reachableAddress(apiServerAddresses, interfaceAddresses, await localAddress(server));
+}
+
+/** Starts the kubelets, with the tokens, DNS and volumes that their pods need. At first, they own no nodes. */
+async function startKubelets(
+  options: JoinOptions,
+  link: RemoteClusterLink,
+  clusterIPs: string,
+  shutdown: ShutdownStack,
+): Promise<JoinedKubelets> {
+  const { access, folder, pace = "brisk", images = "known" } = options;
+  const { client, clusterInformers, clock, log } = link;
+  const ownNodes = createOwnNodes(clusterInformers);
+  const { informers } = ownNodes;
+
+  const address = options.address ?? (await detectKubeletAddress(link));
+  const kubeletAuth = await createKubeletAuth(client, clock, log);
+  shutdown.add(() => kubeletAuth.stop());
+  const ports = kubeletPorts(address, kubeletAuth.clients, (node) => pods.server(node));
+
+  const allPods = clusterInformers.informer<Pod>(PODS);
+  allPods.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
+  const podByUid = (uid: string): Pod | undefined => allPods.byIndex(BY_UID, uid)[0];
+  const isRunningHere = ({ metadata }: Pod): boolean => {
+    const pod = podByUid(metadata.uid ?? "");
+    return pod !== undefined && !isPodTerminal(pod) && ownNodes.has(pod.spec.nodeName ?? "");
+  };
+  const tokens = remoteTokens({ client, clock, log, isRunning: isRunningHere });
+  shutdown.add(tokens.stop);
+
+  const activity = createActivity();
+  const journal = createJournal(clock);
+  const usage = createUsage(pace, () => informers);
+  await mkdir(folder, { recursive: true });
+  const dns = await startDns({
+    informers: clusterInformers,
+    clock,
+    host: address,
+    port: false,
+    log,
+    random: Math.random,
+    outside: false,
+  });
+  shutdown.add(() => dns.stop());
+
+  const pods = createSimulatedPods({
+    clock,
+    activity,
+    journal,
+    folder,
+    clusterIPs,
+    usage,
+    pace,
+    images,
+    nameServer: clusterInformers.informer<core.Service>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
+    informers: () => informers,
+    random: Math.random,
+    dns: () => dns,
+    api: () => createApiServerProxy(clusterInformers, access.url),
+    access: { ...kubeletAuth, secure: ports.secure },
+    token: tokens.issue,
+    hasTokens: tokens.ensureTokens,
+    programs: options.programs,
+    containerMode: options.containerMode,
+    shortestStopMs: options.shortestStopMs ?? 0,
+    reach: ports.endpointOf,
+    async waitForComponents(uid) {
+      const pod = podByUid(uid);
+      if (pod) await tokens.prepare(pod);
+    },
+    waitForQuiet: async () => {},
+    // A pod or node that still exists in the cluster may be running in another process.
+    isElsewhere: (kind, name) =>
+      (kind === "pod" ? podByUid(name) : clusterInformers.informer<Node>(NODES).get("", name)) !== undefined,
+  });
+  shutdown.add(() => pods.stop());
+
+  const context = createControllerContext({
+    client,
+    informers,
+    clock,
+    log,
+    random: Math.random,
+    activity,
+    journal,
+    longestRetryMs: MAX_RETRY_DELAY_MS,
+  });
+  const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
+  const runningControllers = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) =>
+    controller.start(context),
+  );
+  return { ownNodes, address, ports, runningControllers };
+}
+
+/** Starts taking this process's share of the nodes. `acquired` always has the nodes whose Leases it holds. */
+function startAcquiringNodes(
+  { server, clusterInformers, outages, clock, log }: RemoteClusterLink,
+  { ownNodes, ports }: JoinedKubelets,
+): { sharing: Sharing; acquired: ReadonlySet<string> } {
+  const acquired = new Set<string>();
+  const sharing = shareByLeases({
+    informers: clusterInformers,
+    // Use a separate client, so that Lease renewals do not queue behind other writes.
+    leases: createRemoteClient(server, { onResult: outages.observe }).resource<NodeLease>(LEASES),
+    clock,
+    log,
+    random: Math.random,
+    identity: newIdentity(),
+    isShared: isSimulated,
+    ownNodes: {
+      async add(node) {
+        acquired.add(node);
+        await ports.open(node);
+        // The node may have been released while its port was opening.
+        if (acquired.has(node)) ownNodes.add(node);
+        else ports.close(node);
+      },
+      delete(node) {
+        acquired.delete(node);
+        ownNodes.delete(node);
+        ports.close(node);
+      },
+    },
+  });
+  return { sharing, acquired };
+}
 
 /**
  * Guesses the Service CIDR from the `kubernetes` Service's IP. Assumes /16, because not every cluster publishes the
@@ -264,9 +326,10 @@ const serviceNetwork = (service: core.Service | undefined): string =>
   `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
 
 /** Returns the address from which this machine connects to the API server. */
-async function localAddress(server: ReturnType<typeof createTransport>): Promise<string> {
+async function localAddress(server: RestTransport): Promise<string> {
   const socket = await server.connect();
   const { localAddress: address = "127.0.0.1" } = socket;
   socket.destroy();
+  // Convert an IPv4-mapped IPv6 address to plain IPv4.
   return address.replace(/^::ffff:/, "");
 }

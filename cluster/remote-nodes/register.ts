@@ -41,6 +41,11 @@ interface NodeRegistrationDeps {
   pause(ms: number): Promise<void>;
 }
 
+const withPodCIDR = ({ spec, ...node }: Node, podCIDR: string | undefined): Node => ({
+  ...node,
+  spec: podCIDR === undefined ? spec : { ...spec, podCIDR, podCIDRs: [podCIDR] },
+});
+
 /** Waits until the controller manager has allocated all pod CIDRs, or stops making progress. */
 async function waitForPodCIDRs(countMissing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
   let previouslyRemaining = Number.POSITIVE_INFINITY;
@@ -63,20 +68,16 @@ export async function registerNodes(
   const informer = informers.informer<Node>(NODES);
   const resource = client.resource<Node>(NODES);
   const names = nodes.map(({ metadata }) => metadata.name ?? "");
-  const planMissingPodCIDRs = (): Map<string, string> =>
-    allocateMissingPodCIDRs(
-      names,
-      new Map(informer.list().map((node) => [node.metadata.name ?? "", node])),
-      createSubnets(clusterIPs),
-    );
-  const create = async (node: Node): Promise<void> =>
-    void (await resource.create("", node).catch(ignoreErrors(isAlreadyExists)));
-  const withPodCIDR = ({ spec, ...node }: Node, podCIDR: string | undefined): Node => ({
-    ...node,
-    spec: podCIDR === undefined ? spec : { ...spec, podCIDR, podCIDRs: [podCIDR] },
-  });
+  const planMissingPodCIDRs = (): Map<string, string> => {
+    const existingNodes = new Map(informer.list().map((node) => [node.metadata.name ?? "", node]));
+    return allocateMissingPodCIDRs(names, existingNodes, createSubnets(clusterIPs));
+  };
+  const create = async (node: Node): Promise<void> => {
+    await resource.create("", node).catch(ignoreErrors(isAlreadyExists));
+  };
 
-  const [firstNode, ...remainingNodes] = nodes.filter(({ metadata }) => !informer.get("", metadata.name ?? ""));
+  const newNodes = nodes.filter(({ metadata }) => !informer.get("", metadata.name ?? ""));
+  const [firstNode, ...remainingNodes] = newNodes;
   if (firstNode) {
     await create(firstNode);
     // Wait to see whether the controller manager gives the first node a pod CIDR. If it does not, allocate the CIDRs
@@ -84,14 +85,17 @@ export async function registerNodes(
     const isAllocated = (): boolean => informer.get("", firstNode.metadata.name ?? "")?.spec?.podCIDR !== undefined;
     for (let ms = 0; ms < ALLOCATION_TIMEOUT_MS && !isAllocated(); ms += POLL_INTERVAL_MS)
       await pause(POLL_INTERVAL_MS);
+
     const ownAllocations = isAllocated() ? undefined : planMissingPodCIDRs();
     await forEachConcurrently(remainingNodes, (node) =>
       create(withPodCIDR(node, ownAllocations?.get(node.metadata.name ?? ""))),
     );
     if (!ownAllocations) await waitForPodCIDRs(() => planMissingPodCIDRs().size, pause);
   }
+
+  // Give a pod CIDR to each node that still has none.
   await forEachConcurrently([...planMissingPodCIDRs()], async ([name, podCIDR]) => {
     await resource.modify("", name, (node) => (node.spec?.podCIDR ? undefined : withPodCIDR(node, podCIDR)));
   });
-  return firstNode ? 1 + remainingNodes.length : 0;
+  return newNodes.length;
 }

@@ -15,6 +15,7 @@ const NEWLINE = 10;
  * ends.
  */
 function closeIfUnused(stream: Descriptor): void {
+  // Releasing the last reference closes the stream.
   stream.retain();
   stream.release();
 }
@@ -39,16 +40,18 @@ export async function takeNext(process: Process, source: ByteSource): Promise<Ui
 /** Adapts a byte source to a program's input. */
 export const toProgramInput = (process: Process, source: ByteSource): ProgramInput => ({
   read: () => takeNext(process, source),
-  // Never push back an empty chunk, which the next read would take for EOF.
-  unread: (bytes) => void (bytes.length > 0 && source.unread(bytes)),
+  unread(bytes) {
+    // Never push back an empty chunk, which the next read would take for EOF.
+    if (bytes.length > 0) source.unread(bytes);
+  },
 });
 
 /** Adapts a byte sink to a program's output. Writes throw `closedError` once the reader has closed it. */
 export const toProgramOutput = (process: Process, sink: ByteSink, closedError: Errno = "EPIPE"): ProgramOutput => ({
   async write(data) {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
-    if (!(await process.until(new Promise((resolve) => sink.write(bytes, resolve)))))
-      throw new SystemError(closedError);
+    const wasWritten = await process.until(new Promise((resolve) => sink.write(bytes, resolve)));
+    if (!wasWritten) throw new SystemError(closedError);
   },
 });
 
@@ -131,24 +134,30 @@ export async function readLine(process: Process, input: ProgramInput): Promise<B
     memory.grow(bytes?.length ?? 0);
     return bytes;
   };
-  return takeLine({ read, unread: (bytes) => input.unread(bytes) }, Number.POSITIVE_INFINITY).finally(() =>
-    memory.free(),
-  );
+  const meteredInput: ProgramInput = { read, unread: (bytes) => input.unread(bytes) };
+  return takeLine(meteredInput, Number.POSITIVE_INFINITY).finally(() => memory.free());
 }
 
 /** Adapts a generator of chunks to a program's input. */
 export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): ProgramInput {
   const pushedBack: Uint8Array[] = [];
   return {
-    read: async () => pushedBack.pop() ?? ((await chunks.next()).value || undefined),
-    unread: (bytes) => void (bytes.length > 0 && pushedBack.push(bytes)),
+    async read() {
+      if (pushedBack.length > 0) return pushedBack.pop();
+      const next = await chunks.next();
+      return next.done ? undefined : next.value;
+    },
+    unread(bytes) {
+      if (bytes.length > 0) pushedBack.push(bytes);
+    },
   };
 }
 
 /** Yields the lines of an input, without their newlines. */
 export async function* readTextLines(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
-  for await (const { lines } of lineBatches(process, input))
+  for await (const { lines } of lineBatches(process, input)) {
     for (const line of lines) yield { line: fromBinaryString(line) };
+  }
 }
 
 /** Reads an input to its end, charging the bytes to the process's memory while reading. */
@@ -167,8 +176,10 @@ export async function readAll(process: Process, input: ProgramInput): Promise<Bu
 }
 
 /** The error for a file that cannot be read, in busybox's wording. */
-export const readingError = ({ files }: Process, path: string, { code, message }: SystemError): string =>
-  `${code === "EISDIR" && !isGnu(files) ? "read error" : `can't open '${path}'`}: ${message}`;
+export function readingError({ files }: Process, path: string, { code, message }: SystemError): string {
+  if (code === "EISDIR" && !isGnu(files)) return `read error: ${message}`;
+  return `can't open '${path}': ${message}`;
+}
 
 /**
  * Calls `consume` for each file, or for stdin if none is given. Reports unreadable files, and returns 1 if there were any.
@@ -180,7 +191,7 @@ export async function eachInput(
   formatError = (path: string, error: SystemError): string => readingError(process, path, error),
 ): Promise<number> {
   let code = 0;
-  for (const path of paths.length > 0 ? paths : ["-"])
+  for (const path of paths.length > 0 ? paths : ["-"]) {
     try {
       const input = openInput(process, path);
       await consume(input, path).finally(() => input.close());
@@ -189,5 +200,6 @@ export async function eachInput(
       await printError(process, formatError(path, error));
       code = 1;
     }
+  }
   return code;
 }

@@ -18,61 +18,57 @@ const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 const REQUEUE_MARGIN_MS = 100;
 /** With more missed starts than this, the controller writes a warning Event. */
 const MAX_MISSED_SCHEDULES = 100;
+const UNSCHEDULABLE_MESSAGE = "time difference between two schedules is less than 1 second";
 
 /** Thrown for a schedule that is well-formed but matches no date, such as the 31st of February. */
 export class UnschedulableError extends Error {}
 
 interface MissedSchedules {
-  /** Scheduled times before this are ignored. */
-  readonly since: number;
   /** The most recent scheduled time that is due, if any. */
   readonly at?: number;
   /** The estimated number of scheduled times that have passed, or 0 if at most one has. */
   readonly count: number;
 }
 
-/**
- * Finds the scheduled times that have passed since the last run. If `withDeadline` is set, times older than
- * `startingDeadlineSeconds` are ignored.
- */
-function findMissedSchedules(
-  cronJob: CronJob,
-  status: CronJobStatus,
-  schedule: Schedule,
-  now: number,
-  withDeadline: boolean,
-): MissedSchedules {
-  const { startingDeadlineSeconds: deadline } = cronJob.spec;
-  const lastScheduledAt = parseTime(status.lastScheduleTime) ?? parseTime(cronJob.metadata.creationTimestamp) ?? 0;
-  const since =
-    withDeadline && deadline !== undefined ? Math.max(lastScheduledAt, now - milliseconds(deadline)) : lastScheduledAt;
+/** The time of the last run, or of the CronJob's creation if it has never run. */
+const lastScheduledAt = (cronJob: CronJob, status: CronJobStatus): number =>
+  parseTime(status.lastScheduleTime) ?? parseTime(cronJob.metadata.creationTimestamp) ?? 0;
+
+/** Finds the last scheduled time that is after `from` and not after `to`. */
+function lastRunBetween(schedule: Schedule, from: number, to: number): number | undefined {
+  let last: number | undefined;
+  for (let next = schedule.next(from); next !== undefined && next <= to; next = schedule.next(next)) last = next;
+  return last;
+}
+
+/** Finds the scheduled times between `since` and now. */
+function findMissedSchedules(schedule: Schedule, since: number, now: number): MissedSchedules {
   const firstRun = schedule.next(since);
-  const secondRun = firstRun === undefined ? undefined : schedule.next(firstRun);
-  if (firstRun !== undefined && now < firstRun) return { since, count: 0 };
-  if (firstRun !== undefined && secondRun !== undefined && now < secondRun) return { since, at: firstRun, count: 0 };
-  const intervalSeconds =
-    firstRun === undefined || secondRun === undefined ? 0 : Math.round((secondRun - firstRun) / 1000);
-  if (firstRun === undefined || intervalSeconds < 1)
-    throw new UnschedulableError("time difference between two schedules is less than 1 second");
+  if (firstRun === undefined) throw new UnschedulableError(UNSCHEDULABLE_MESSAGE);
+  if (now < firstRun) return { count: 0 };
+
+  const secondRun = schedule.next(firstRun);
+  if (secondRun === undefined) throw new UnschedulableError(UNSCHEDULABLE_MESSAGE);
+  if (now < secondRun) return { at: firstRun, count: 0 };
+
+  const intervalSeconds = Math.round((secondRun - firstRun) / 1000);
+  if (intervalSeconds < 1) throw new UnschedulableError(UNSCHEDULABLE_MESSAGE);
+
   // Estimate the count by assuming that every interval is as long as the first.
-  const count = Math.trunc(Math.trunc((now - firstRun) / 1000) / intervalSeconds) + 1;
+  const elapsedSeconds = Math.trunc((now - firstRun) / 1000);
+  const elapsedIntervals = Math.trunc(elapsedSeconds / intervalSeconds);
   // Find the most recent scheduled time. Intervals can vary, so begin the search one interval before the estimated
   // time.
-  let scheduledAt: number | undefined;
-  for (
-    let next = schedule.next(firstRun + (count - 2) * intervalSeconds * 1000);
-    next !== undefined && next <= now;
-    next = schedule.next(next)
-  )
-    scheduledAt = next;
-  return { since, count, ...(scheduledAt === undefined ? {} : { at: scheduledAt }) };
+  const searchFrom = firstRun + (elapsedIntervals - 1) * intervalSeconds * 1000;
+  return { count: elapsedIntervals + 1, at: lastRunBetween(schedule, searchFrom, now) };
 }
 
 /** Milliseconds until the CronJob must be reconciled for its next start, or Infinity if it never starts. */
 export function msUntilNextStart(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
   let from = now;
   try {
-    const { since, at: scheduledAt, count } = findMissedSchedules(cronJob, status, schedule, now, false);
+    const since = lastScheduledAt(cronJob, status);
+    const { at: scheduledAt, count } = findMissedSchedules(schedule, since, now);
     from = scheduledAt ?? (count === 0 ? since : now);
   } catch (error) {
     if (!(error instanceof UnschedulableError)) throw error;
@@ -98,22 +94,34 @@ interface CronJobDecision {
 
 /** Decides whether to start a Job, given the CronJob's latest `status`. Throws if the schedule has no valid date. */
 export function planCronJob(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
-  const { at: scheduledAt, count } = findMissedSchedules(cronJob, status, schedule, now, true);
-  if (scheduledAt === undefined) return { action: "none", hasTooManyMissedStarts: false };
-  const hasTooManyMissedStarts = count > MAX_MISSED_SCHEDULES;
+  // Ignore scheduled times that are older than the starting deadline.
   const deadline = cronJob.spec.startingDeadlineSeconds;
-  if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now)
-    return { at: scheduledAt, action: "late", hasTooManyMissedStarts };
+  let since = lastScheduledAt(cronJob, status);
+  if (deadline !== undefined) since = Math.max(since, now - milliseconds(deadline));
+
+  const { at: scheduledAt, count } = findMissedSchedules(schedule, since, now);
+  if (scheduledAt === undefined) return { action: "none", hasTooManyMissedStarts: false };
+  return {
+    at: scheduledAt,
+    action: chooseAction(cronJob, status, scheduledAt, now),
+    hasTooManyMissedStarts: count > MAX_MISSED_SCHEDULES,
+  };
+}
+
+function chooseAction(
+  cronJob: CronJob,
+  status: CronJobStatus,
+  scheduledAt: number,
+  now: number,
+): CronJobDecision["action"] {
+  const deadline = cronJob.spec.startingDeadlineSeconds;
+  if (deadline !== undefined && scheduledAt + milliseconds(deadline) < now) return "late";
   const active = status.active ?? [];
   const isAlreadyStarted =
     active.some((ref) => ref.name === jobName(cronJob, scheduledAt)) ||
     parseTime(status.lastScheduleTime) === scheduledAt;
-  if (isAlreadyStarted) return { at: scheduledAt, action: "none", hasTooManyMissedStarts };
-  return {
-    at: scheduledAt,
-    action: cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start",
-    hasTooManyMissedStarts,
-  };
+  if (isAlreadyStarted) return "none";
+  return cronJob.spec.concurrencyPolicy === "Forbid" && active.length > 0 ? "blocked" : "start";
 }
 
 /**
@@ -166,16 +174,21 @@ export const finishedConditionType = (job: Job): "Complete" | "Failed" | undefin
     (condition) => (condition.type === "Complete" || condition.type === "Failed") && condition.status === "True",
   )?.type as "Complete" | "Failed" | undefined;
 
+/** Orders Jobs by start time, then by name. Jobs that have not started come last. */
+function compareByStart(a: Job, b: Job): number {
+  const startTimeOf = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
+  const nameOrder = (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1;
+  return startTimeOf(a) - startTimeOf(b) || nameOrder;
+}
+
 /** Selects the oldest finished Jobs, which must be deleted to stay within the CronJob's history limits. */
 export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[] {
   const { successfulJobsHistoryLimit: successLimit, failedJobsHistoryLimit: failureLimit } = cronJob.spec;
   const jobsOverLimit = (conditionType: "Complete" | "Failed", limit: number | undefined): Job[] => {
     if (limit === undefined) return [];
     const finishedJobs = jobs.filter((job) => finishedConditionType(job) === conditionType);
-    const startTimeOf = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
-    const byStart = (a: Job, b: Job): number =>
-      startTimeOf(a) - startTimeOf(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
-    return finishedJobs.sort(byStart).slice(0, Math.max(0, finishedJobs.length - limit));
+    const excess = Math.max(0, finishedJobs.length - limit);
+    return finishedJobs.sort(compareByStart).slice(0, excess);
   };
   return [...jobsOverLimit("Complete", successLimit), ...jobsOverLimit("Failed", failureLimit)];
 }

@@ -43,27 +43,29 @@ export const customResourceDefinitionController: Controller = {
     const listOtherCrds = (name: string): CustomResourceDefinition[] =>
       crds
         .list()
-        .flatMap((other) =>
-          other.metadata.name === name ? [] : [pendingWrites.get(other.metadata.name ?? "") ?? other],
-        );
+        .filter((other) => other.metadata.name !== name)
+        .map((other) => pendingWrites.get(other.metadata.name ?? "") ?? other);
+
+    /**
+     * Returns the CRD with its new status, and reserves its names in `pendingWrites`. Returns undefined if the status
+     * is up to date.
+     */
+    const planStatusAndReserveNames = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
+      const { name = "" } = current.metadata;
+      const status = planStatus(current, () => listOtherCrds(name), ctx.clock.now());
+      if (!status) return undefined;
+      const updatedCrd = { ...current, status };
+      pendingWrites.set(name, updatedCrd);
+      return updatedCrd;
+    };
 
     const reconcile = async (name: string): Promise<ReconcileResult> => {
       const crd = crds.get("", name);
       if (!crd) {
+        // Clear the explanation for `mockube why`.
         notes.record(name);
         return undefined;
       }
-      /**
-       * Returns the CRD with its new status, and reserves its names in `pendingWrites`. Returns undefined if the status
-       * is up to date.
-       */
-      const planStatusAndReserveNames = (current: CustomResourceDefinition): CustomResourceDefinition | undefined => {
-        const status = planStatus(current, () => listOtherCrds(name), ctx.clock.now());
-        if (!status) return undefined;
-        const updatedCrd = { ...current, status };
-        pendingWrites.set(name, updatedCrd);
-        return updatedCrd;
-      };
       try {
         const updatedCrd = planStatusAndReserveNames(crd);
         // Plan again only if the CRD has changed since it was read.
@@ -83,6 +85,7 @@ export const customResourceDefinitionController: Controller = {
     const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
     const cleanup = createCleanup(ctx, { client, modifyCrd: modifyStatus, requeue: (name) => queue.add(name), notes });
     const enqueue = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
+
     /**
      * Maps the name of each CRD with a name conflict to its API group. A change to another CRD in that group may
      * resolve the conflict.
@@ -96,6 +99,7 @@ export const customResourceDefinitionController: Controller = {
       if (conditionOf(crd, "NamesAccepted")?.status === "False") conflictingCrds.set(name, crd.spec.group);
       else conflictingCrds.delete(name);
     };
+
     const stop = crds.handle({
       add(crd) {
         trackConflict(crd);

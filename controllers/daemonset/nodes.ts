@@ -40,10 +40,10 @@ const HOST_NETWORK_TOLERATION = toleration("network-unavailable", "NoSchedule");
 export function daemonTolerations(spec: PodSpec): Toleration[] {
   const matches = (a: Toleration, b: Toleration): boolean =>
     a.key === b.key && a.operator === b.operator && (a.value ?? "") === (b.value ?? "") && a.effect === b.effect;
-  const result = [...(spec.tolerations ?? [])];
-  for (const wanted of spec.hostNetwork ? [...TOLERATIONS, HOST_NETWORK_TOLERATION] : TOLERATIONS) {
-    if (!result.some((toleration) => matches(toleration, wanted))) result.push(wanted);
-    for (const [i, toleration] of result.entries()) if (matches(toleration, wanted)) result[i] = wanted;
+  const required = spec.hostNetwork ? [...TOLERATIONS, HOST_NETWORK_TOLERATION] : TOLERATIONS;
+  const result = (spec.tolerations ?? []).map((own) => required.find((wanted) => matches(own, wanted)) ?? own);
+  for (const wanted of required) {
+    if (!result.includes(wanted)) result.push(wanted);
   }
   return result;
 }
@@ -55,8 +55,9 @@ export function shouldRun(set: DaemonSet, node: Node): { readonly run: boolean; 
   if (spec.nodeName && spec.nodeName !== name) return { run: false, stay: false };
   if (!fitsNodeAffinity(spec, { name, labels: node.metadata.labels ?? {} })) return { run: false, stay: false };
   const tolerations = daemonTolerations(spec);
-  if (!untoleratedTaint(tolerations, node.spec?.taints, ["NoSchedule", "NoExecute"])) return { run: true, stay: true };
-  return { run: false, stay: !untoleratedTaint(tolerations, node.spec?.taints, ["NoExecute"]) };
+  const toleratesAll = (...effects: string[]): boolean => !untoleratedTaint(tolerations, node.spec?.taints, effects);
+  if (toleratesAll("NoSchedule", "NoExecute")) return { run: true, stay: true };
+  return { run: false, stay: toleratesAll("NoExecute") };
 }
 
 const templateGeneration = (set: DaemonSet): string | undefined =>
@@ -70,6 +71,7 @@ export function buildDaemonPod(set: DaemonSet, node: string, hash: string): Pod 
     ...(generation === undefined ? {} : { [POD_GENERATION]: generation }),
     [REVISION_HASH]: hash,
   });
+
   const nodeSelectorTerms = [{ matchFields: [{ key: "metadata.name", operator: "In", values: [node] }] }];
   const { affinity } = pod.spec;
   pod.spec.tolerations = daemonTolerations(pod.spec);

@@ -10,7 +10,8 @@ import {
   splitKey,
   withGvk,
 } from "../../client/api.js";
-import type { Reconcile, ReconcileResult } from "../../client/component/types.js";
+import type { ResourceClient } from "../../client/client.js";
+import type { EventRecorder, Reconcile, ReconcileResult } from "../../client/component/types.js";
 import { aggregate, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { isPodTerminal, isTerminating, nextAvailabilityCheck } from "../../client/helpers/pod-util.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
@@ -34,6 +35,37 @@ import { calculateStatus } from "./status.js";
 
 /** The maximum number of pods created or deleted in one sync. */
 const MAX_PODS_PER_SYNC = 250;
+
+function recordEndedPods(recorder: EventRecorder, set: DaemonSet, { ended }: DaemonSetUpkeep): void {
+  const involvedObject = withGvk(set, DAEMON_SET);
+  for (const { pod, node } of ended) {
+    const podLabel = `daemon pod ${pod.metadata.namespace}/${pod.metadata.name} on node ${node}`;
+    if (pod.status?.phase === "Failed") {
+      recorder.event(involvedObject, "Warning", "FailedDaemonPod", `Found failed ${podLabel}, will try to kill it`);
+    } else {
+      const message = `Found succeeded ${podLabel}, will try to delete it`;
+      recorder.event(involvedObject, "Normal", "SucceededDaemonPod", message);
+    }
+  }
+}
+
+async function updateStatus(setClient: ResourceClient<DaemonSet>, state: DaemonSetState): Promise<void> {
+  const { set } = state;
+  const { generation = 0 } = set.metadata;
+  const status = calculateStatus(state);
+  const isGenerationObserved = (set.status?.observedGeneration ?? 0) >= generation;
+  if (isGenerationObserved && canonicalJson(set.status ?? {}) === canonicalJson(status)) return;
+
+  // Keep the latest collision count, which the revision sync writes separately.
+  const withStatus = (latest: DaemonSet): DaemonSet => ({
+    ...latest,
+    status: {
+      ...status,
+      ...(latest.status?.collisionCount === undefined ? {} : { collisionCount: latest.status.collisionCount }),
+    },
+  });
+  await modifyIfSameUid(setClient, set, withStatus, "status").catch(ignoreErrors(isNotFound));
+}
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const { client, informers, clock, recorder, notes } = deps;
@@ -79,33 +111,16 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
   /** Attempts the planned creations and deletions, then throws their aggregated errors. */
   const applyPlan = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
-    const { errors } = await slowStartBatch(Math.min(plan.create.length, MAX_PODS_PER_SYNC), (i) =>
+    const createCount = Math.min(plan.create.length, MAX_PODS_PER_SYNC);
+    const { errors: createErrors } = await slowStartBatch(createCount, (i) =>
       podControl.create(set, buildDaemonPod(set, plan.create[i], hash)),
     );
     const deletions = await Promise.allSettled(
       plan.delete.slice(0, MAX_PODS_PER_SYNC).map((name) => podControl.delete(set, name)),
     );
-    const failure = aggregate([
-      ...errors,
-      ...deletions.flatMap((result) => (result.status === "rejected" ? [result.reason] : [])),
-    ]);
+    const deleteErrors = deletions.filter((result) => result.status === "rejected").map(({ reason }) => reason);
+    const failure = aggregate([...createErrors, ...deleteErrors]);
     if (failure) throw failure;
-  };
-
-  const recordEndedPods = (set: DaemonSet, { ended }: DaemonSetUpkeep): void => {
-    const involvedObject = withGvk(set, DAEMON_SET);
-    for (const { pod, node } of ended) {
-      const podLabel = `daemon pod ${pod.metadata.namespace}/${pod.metadata.name} on node ${node}`;
-      if (pod.status?.phase === "Failed")
-        recorder.event(involvedObject, "Warning", "FailedDaemonPod", `Found failed ${podLabel}, will try to kill it`);
-      else
-        recorder.event(
-          involvedObject,
-          "Normal",
-          "SucceededDaemonPod",
-          `Found succeeded ${podLabel}, will try to delete it`,
-        );
-    }
   };
 
   /** Creates and deletes pods, and advances the rolling update. Returns the delay until failed pods may be replaced. */
@@ -117,34 +132,16 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const state = await claimPodsAndReadState(set, hash);
     const backoffKey = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
     const upkeep = planDaemonSetUpkeep(state, (node) => failedPodBackoff.checkOrStart(backoffKey(node), state.now));
-    recordEndedPods(set, upkeep);
+    recordEndedPods(recorder, set, upkeep);
     await applyPlan(state, upkeep);
+
     // If pods were just created or deleted, postpone the rolling update. Those pod changes trigger another sync.
     const isUpkeepComplete = upkeep.create.length === 0 && upkeep.delete.length === 0;
     if (isUpkeepComplete && set.spec.updateStrategy?.type === "RollingUpdate")
       await applyPlan(state, planRollingUpdate(state));
+
     await revisions.cleanUp(oldRevisions, await claimPods(set), set.spec.revisionHistoryLimit ?? 10);
     return upkeep.retryMs;
-  };
-
-  const updateStatus = async (state: DaemonSetState): Promise<void> => {
-    const { set } = state;
-    const { generation = 0 } = set.metadata;
-    const status = calculateStatus(state);
-    if (
-      (set.status?.observedGeneration ?? 0) >= generation &&
-      canonicalJson(set.status ?? {}) === canonicalJson(status)
-    )
-      return;
-    // Keep the latest collision count, which the revision sync writes separately.
-    const withStatus = (latest: DaemonSet): DaemonSet => ({
-      ...latest,
-      status: {
-        ...status,
-        ...(latest.status?.collisionCount === undefined ? {} : { collisionCount: latest.status.collisionCount }),
-      },
-    });
-    await modifyIfSameUid(setClient, set, withStatus, "status").catch(ignoreErrors(isNotFound));
   };
 
   return async (key): Promise<ReconcileResult> => {
@@ -153,24 +150,26 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     // Clear the explanation for `mockube why`. It could be wrong for a terminating DaemonSet, whose revisions may be
     // deleted before its pods.
     if (!set || set.metadata.deletionTimestamp) return notes.record(key);
+
     const { hash, old: oldRevisions } = await revisions.sync(set, () => claimPods(set));
     let retryMs: number | undefined;
     let failure: unknown;
     try {
       retryMs = await syncPods(set, hash, oldRevisions);
     } catch (error) {
+      // The status must be updated even after a failure, so the error is rethrown further down.
       failure = error;
     }
+
     const state = await claimPodsAndReadState(set, hash);
-    await updateStatus(state);
-    const activePods = [...state.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
+    await updateStatus(setClient, state);
+    const allPods = [...state.pods.values()].flat();
+    const activePods = allPods.filter((pod) => !isPodTerminal(pod));
     notes.record(key, explainDaemonSet({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));
     if (failure !== undefined) throw failure;
-    const minReadySeconds = set.spec.minReadySeconds ?? 0;
-    const allPods = [...state.pods.values()].flat();
-    const delays = [retryMs, nextAvailabilityCheck(allPods, minReadySeconds, state.now)].filter(
-      (ms) => ms !== undefined,
-    );
+
+    const availabilityCheckMs = nextAvailabilityCheck(allPods, set.spec.minReadySeconds ?? 0, state.now);
+    const delays = [retryMs, availabilityCheckMs].filter((ms) => ms !== undefined);
     if (delays.length > 0) return { requeueAfterMs: Math.min(...delays) };
   };
 }

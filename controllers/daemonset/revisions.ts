@@ -20,6 +20,7 @@ import { DAEMON_SET, REVISION_HASH } from "./nodes.js";
 interface DaemonSetHistory {
   /** The hash label of the current template. */
   readonly hash: string;
+  /** The revisions of earlier templates. */
   readonly old: readonly ControllerRevision[];
 }
 
@@ -41,9 +42,30 @@ export class DaemonRevisions {
    * called only if duplicate revisions must be merged.
    */
   async sync(set: DaemonSet, claimPods: () => Promise<Pod[]>): Promise<DaemonSetHistory> {
+    const claimed = await this.claimRevisions(set);
+    const labelled = await Promise.all(claimed.map((revision) => this.ensureHashLabel(revision)));
+    const templateText = patchText(set.spec.template);
+    const old = labelled.filter((revision) => dataText(revision) !== templateText);
+    const matching = sortRevisions(labelled.filter((revision) => dataText(revision) === templateText));
+
+    const revisionNumber = nextRevision(sortRevisions(old));
+    const current = matching.at(-1);
+    if (!current) return { hash: hashOf(await this.createRevision(set, revisionNumber)), old };
+
+    const duplicates = matching.slice(0, -1);
+    if (duplicates.length > 0) await this.mergeDuplicates(current, duplicates, await claimPods());
+    if (current.revision < revisionNumber)
+      await this.deps.revisions.modify(set.metadata.namespace ?? "", current.metadata.name ?? "", (latest) =>
+        latest.revision < revisionNumber ? { ...latest, revision: revisionNumber as number } : undefined,
+      );
+    return { hash: hashOf(current), old };
+  }
+
+  /** Returns the DaemonSet's revisions, after adopting matching orphans and releasing those that no longer match. */
+  private claimRevisions(set: DaemonSet): Promise<ControllerRevision[]> {
     const { namespace = "", name = "", uid = "" } = set.metadata;
     const { revisions, informer } = this.deps;
-    const claimed = await claimObjects({
+    return claimObjects({
       owner: set,
       gvk: DAEMON_SET,
       selector: labelSelectorAsSelector(set.spec.selector),
@@ -55,19 +77,6 @@ export class DaemonRevisions {
       resource: revisions,
       fresh: () => this.deps.sets.get(namespace, name),
     });
-    const labelled = await Promise.all(claimed.map((revision) => this.ensureHashLabel(revision)));
-    const templateText = patchText(set.spec.template);
-    const old = labelled.filter((revision) => dataText(revision) !== templateText);
-    const matching = sortRevisions(labelled.filter((revision) => dataText(revision) === templateText));
-    const revisionNumber = nextRevision(sortRevisions(old));
-    const current = matching.at(-1);
-    if (!current) return { hash: hashOf(await this.createRevision(set, revisionNumber)), old };
-    if (matching.length > 1) await this.mergeDuplicates(current, matching.slice(0, -1), await claimPods());
-    if (current.revision < revisionNumber)
-      await revisions.modify(namespace, current.metadata.name ?? "", (latest) =>
-        latest.revision < revisionNumber ? { ...latest, revision: revisionNumber as number } : undefined,
-      );
-    return { hash: hashOf(current), old };
   }
 
   /** Adds the hash label to a revision that predates the label, using the revision's name as the hash. */
@@ -107,17 +116,22 @@ export class DaemonRevisions {
       const existing = await this.deps.revisions.get(namespace, name);
       if (dataText(existing) === patchText(set.spec.template)) return existing;
       // Hash collision: increment the collision count, so that the retry gets a different name.
-      const count = set.status?.collisionCount;
-      const incrementCollisionCount = (latest: DaemonSet): DaemonSet | undefined =>
-        latest.status?.collisionCount === count
-          ? {
-              ...latest,
-              status: { ...(latest.status as NonNullable<DaemonSet["status"]>), collisionCount: (count ?? 0) + 1 },
-            }
-          : undefined;
-      await modifyIfSameUid(this.deps.sets, set, incrementCollisionCount, "status");
+      await this.incrementCollisionCount(set);
       throw error;
     }
+  }
+
+  /** Does nothing if the count has changed since `set` was read. */
+  private incrementCollisionCount(set: DaemonSet): Promise<DaemonSet> {
+    const count = set.status?.collisionCount;
+    const increment = (latest: DaemonSet): DaemonSet | undefined => {
+      if (latest.status?.collisionCount !== count) return undefined;
+      return {
+        ...latest,
+        status: { ...(latest.status as NonNullable<DaemonSet["status"]>), collisionCount: (count ?? 0) + 1 },
+      };
+    };
+    return modifyIfSameUid(this.deps.sets, set, increment, "status");
   }
 
   /** Deletes duplicate revisions of a template, after relabelling pods with the hash of the revision that is kept. */

@@ -66,7 +66,7 @@ export function withReplicas(
 
 /**
  * Builds the new ReplicaSet's annotations from the Deployment's annotations and the next revision. Returns undefined if
- * they are up to date.
+ * they are up to date, or if the current revision is not a number.
  */
 export function newSetAnnotations(
   deployment: Deployment,
@@ -80,12 +80,14 @@ export function newSetAnnotations(
     next[key] = value;
     changed = true;
   }
+
   const text = current?.[REVISION];
   const currentRevision = text ? parseInt64(text) : 0;
   if (currentRevision === undefined) return undefined;
   if (currentRevision < newRevision) {
     next[REVISION] = String(newRevision);
     changed = true;
+    // The ReplicaSet is being reused, so its previous revision goes into its history.
     if (text !== undefined) {
       const history = appendRevision(current?.[REVISION_HISTORY] ?? "", text);
       if (history !== undefined) next[REVISION_HISTORY] = history;
@@ -101,10 +103,13 @@ export function newSetAnnotations(
 function appendRevision(history: string, revision: string): string | undefined {
   const revisions = history.split(",");
   if (revisions[0] === "") return revision;
-  let length = history.length + revision.length + 1;
-  let start = 0;
-  for (; length > MAX_HISTORY && start < revisions.length; start++) length -= revisions[start].length + 1;
-  return length <= MAX_HISTORY ? [...revisions.slice(start), revision].join(",") : undefined;
+  revisions.push(revision);
+  let length = history.length + ",".length + revision.length;
+  for (const [i, oldest] of revisions.entries()) {
+    if (length <= MAX_HISTORY) return revisions.slice(i).join(",");
+    length -= oldest.length + ",".length;
+  }
+  return undefined;
 }
 
 /**

@@ -40,64 +40,72 @@ export const explainFailedSync = (deployment: Deployment, because: string): Deci
  */
 export function explainRollout(deployment: Deployment, sets: Sets, hasOldPods: boolean): DecisionStatement[] {
   if (deployment.metadata.deletionTimestamp) return [];
-  const about = deploymentRef(deployment);
   const { newSet, oldSets } = sets;
-  const desired = desiredReplicas(deployment);
-  const updatedCount = newSet ? sizeOf(newSet) : 0;
   const outdatedSets = oldSets.filter((set) => sizeOf(set) > 0 || (set.status?.replicas ?? 0) > 0);
 
+  if (deployment.spec.paused) {
+    const isUpToDate = newSet && outdatedSets.length === 0;
+    return isUpToDate ? explainUnavailable(deployment, sets) : [explainPaused(deployment, sets)];
+  }
+  if (outdatedSets.length === 0 && updatedCount(sets) >= desiredReplicas(deployment))
+    return explainUnavailable(deployment, sets);
+  if (isRollingUpdate(deployment)) return [explainRollingUpdate(deployment, sets)];
+  return hasOldPods ? [explainRecreate(deployment, outdatedSets)] : [];
+}
+
+const updatedCount = ({ newSet }: Sets): number => (newSet ? sizeOf(newSet) : 0);
+
+/** Returns a clause to append if the progress deadline has passed. */
+function deadlineNote(deployment: Deployment): Phrase | "" {
   const timedOut = findCondition(deployment.status?.conditions, "Progressing")?.reason === "ProgressDeadlineExceeded";
-  const deadlineNote = timedOut
+  return timedOut
     ? say`, and has made no progress for progressDeadlineSeconds (${deployment.spec.progressDeadlineSeconds})`
     : "";
-  if (deployment.spec.paused) {
-    if (newSet && outdatedSets.length === 0) return explainUnavailable(deployment, sets, deadlineNote);
-    return [
-      {
-        about,
-        state: say`is not rolled out`,
-        because: say`it is paused with ${updatedCount} of ${desired} pods updated`,
-        rule: "spec.paused",
-        unblocks: say`it is resumed: kubectl rollout resume deployment/${deployment.metadata.name}`,
-      },
-    ];
-  }
-  if (outdatedSets.length === 0 && updatedCount >= desired) return explainUnavailable(deployment, sets, deadlineNote);
-  if (!isRollingUpdate(deployment)) {
-    if (!hasOldPods) return [];
-    return [
-      {
-        about,
-        state: say`is not rolled out${deadlineNote}`,
-        because: say`pods of ${outdatedSets.map((set) => set.metadata.name).join(", ")} still exist`,
-        rule: "Recreate",
-        waitsFor: outdatedSets.map(replicaSetRef),
-        unblocks: say`they are gone`,
-      },
-    ];
-  }
+}
+
+function explainPaused(deployment: Deployment, sets: Sets): DecisionStatement {
+  return {
+    about: deploymentRef(deployment),
+    state: say`is not rolled out`,
+    because: say`it is paused with ${updatedCount(sets)} of ${desiredReplicas(deployment)} pods updated`,
+    rule: "spec.paused",
+    unblocks: say`it is resumed: kubectl rollout resume deployment/${deployment.metadata.name}`,
+  };
+}
+
+function explainRecreate(deployment: Deployment, outdatedSets: readonly ReplicaSet[]): DecisionStatement {
+  return {
+    about: deploymentRef(deployment),
+    state: say`is not rolled out${deadlineNote(deployment)}`,
+    because: say`pods of ${outdatedSets.map((set) => set.metadata.name).join(", ")} still exist`,
+    rule: "Recreate",
+    waitsFor: outdatedSets.map(replicaSetRef),
+    unblocks: say`they are gone`,
+  };
+}
+
+function explainRollingUpdate(deployment: Deployment, sets: Sets): DecisionStatement {
+  const desired = desiredReplicas(deployment);
   const available = totalAvailable(allSets(sets));
   const minAvailable = desired - maxUnavailable(deployment);
-  return [
-    {
-      about,
-      state: say`has ${updatedCount} of ${desired} pods updated${deadlineNote}`,
-      because: say`${available} pods are available, at least ${minAvailable} must be, and there may be at most ${desired + maxSurge(deployment)}`,
-      rule: `RollingUpdate with maxUnavailable ${deployment.spec.strategy?.rollingUpdate?.maxUnavailable}, maxSurge ${deployment.spec.strategy?.rollingUpdate?.maxSurge}`,
-      waitsFor: allSets(sets).filter(hasUnavailableReplicas).map(replicaSetRef),
-      unblocks: say`more of its pods are available`,
-    },
-  ];
+  const limits = deployment.spec.strategy?.rollingUpdate;
+  return {
+    about: deploymentRef(deployment),
+    state: say`has ${updatedCount(sets)} of ${desired} pods updated${deadlineNote(deployment)}`,
+    because: say`${available} pods are available, at least ${minAvailable} must be, and there may be at most ${desired + maxSurge(deployment)}`,
+    rule: `RollingUpdate with maxUnavailable ${limits?.maxUnavailable}, maxSurge ${limits?.maxSurge}`,
+    waitsFor: allSets(sets).filter(hasUnavailableReplicas).map(replicaSetRef),
+    unblocks: say`more of its pods are available`,
+  };
 }
 
 /** Explains a rollout in which all pods are updated, but some are unavailable. */
-function explainUnavailable(deployment: Deployment, sets: Sets, deadlineNote: Phrase | ""): DecisionStatement[] {
-  const { newSet } = sets;
+function explainUnavailable(deployment: Deployment, { newSet }: Sets): DecisionStatement[] {
   if (!newSet || !hasUnavailableReplicas(newSet)) return [];
   return [
     {
       about: deploymentRef(deployment),
-      state: say`has ${newSet.status?.availableReplicas ?? 0} of ${desiredReplicas(deployment)} pods available${deadlineNote}`,
+      state: say`has ${newSet.status?.availableReplicas ?? 0} of ${desiredReplicas(deployment)} pods available${deadlineNote(deployment)}`,
       because: say`not all pods of ${newSet.metadata.name} are available`,
       waitsFor: [replicaSetRef(newSet)],
       unblocks: say`its pods are available`,

@@ -32,7 +32,11 @@ export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaS
     ...deployment.spec.selector,
     matchLabels: { ...deployment.spec.selector?.matchLabels, [HASH_LABEL]: hash },
   };
-  const annotations = newSetAnnotations(deployment, undefined, nextRevision(oldSets));
+
+  // The ReplicaSet does not exist yet, so it has no annotations or replicas to build on.
+  const currentAnnotations = undefined;
+  const currentSize = 0;
+  const annotations = newSetAnnotations(deployment, currentAnnotations, nextRevision(oldSets));
   const desired = desiredReplicas(deployment);
   return {
     apiVersion: "apps/v1",
@@ -41,11 +45,11 @@ export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaS
       name: replicaSetName(deployment.metadata.name ?? "", hash),
       namespace: deployment.metadata.namespace,
       labels,
-      annotations: { ...annotations, ...withReplicas(undefined, desired, desired + maxSurge(deployment)) },
+      annotations: { ...annotations, ...withReplicas(currentAnnotations, desired, desired + maxSurge(deployment)) },
       ownerReferences: [controllerRef(deployment, DEPLOYMENT)],
     },
     spec: {
-      replicas: newSetSize(deployment, totalSize(oldSets), 0),
+      replicas: newSetSize(deployment, totalSize(oldSets), currentSize),
       ...(deployment.spec.minReadySeconds ? { minReadySeconds: deployment.spec.minReadySeconds } : {}),
       selector,
       template,
@@ -82,7 +86,10 @@ export function refreshNewSet(
   });
 }
 
-/** Scales a ReplicaSet, updates its replica annotations and records an Event. Returns undefined if nothing changed. */
+/**
+ * Scales a ReplicaSet, updates its replica annotations and records an Event. With `force`, the annotations are updated
+ * even if the size stays the same. Returns undefined if nothing changed.
+ */
 export async function scaleSet(
   client: ResourceClient<ReplicaSet>,
   recorder: EventRecorder,
@@ -94,6 +101,7 @@ export async function scaleSet(
   const desired = desiredReplicas(deployment);
   const replicaAnnotations = withReplicas(set.metadata.annotations, desired, desired + maxSurge(deployment));
   if (from === to && !replicaAnnotations) return undefined;
+
   const scaled = await modifyIfSameUid(client, set, (current) => ({
     ...current,
     metadata: metadataWithAnnotations(current, replicaAnnotations),

@@ -1,6 +1,6 @@
 import { keyOf, PODS, type Pod, splitKey } from "../../client/api.js";
 import { controllerClient } from "../../client/component/context.js";
-import type { Controller } from "../../client/component/types.js";
+import type { Controller, EventRecorder, ReconcileResult } from "../../client/component/types.js";
 import {
   RESOURCE_CLAIMS,
   RESOURCE_SLICES,
@@ -15,6 +15,20 @@ import { trackTaintRules } from "./rules.js";
 
 const NAME = "device-taint-eviction-controller";
 const BY_POOL = "devicetainteviction/pool";
+/** The eviction deadline of a pod or claim that no taint affects. */
+const NEVER = Number.POSITIVE_INFINITY;
+
+const poolKey = (driver: string, pool: string): string => `${driver}/${pool}`;
+
+function allocatedPoolKeys({ status }: ResourceClaim): string[] {
+  const devices = status?.allocation?.devices?.results ?? [];
+  return [...new Set(devices.map(({ driver, pool }) => poolKey(driver, pool)))];
+}
+
+function recordEvent(recorder: EventRecorder, { metadata: { namespace, name, uid } }: Pod, message: string): void {
+  const involvedObject = { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } };
+  recorder.event(involvedObject, "Normal", "DeviceTaintManagerEviction", message);
+}
 
 /**
  * Deletes pods whose devices have NoExecute taints that their claims do not tolerate. Source:
@@ -28,64 +42,60 @@ export const deviceTaintEvictionController: Controller = {
     const pods = ctx.informers.informer(PODS);
     const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
-    slices.addIndex(BY_POOL, ({ spec }) => [`${spec.driver}/${spec.pool.name}`]);
-    claims.addIndex(BY_POOL, ({ status }) => [
-      ...new Set(status?.allocation?.devices?.results?.map(({ driver, pool }) => `${driver}/${pool}`)),
-    ]);
-    const slicesOf: PoolLookup = (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`);
+    slices.addIndex(BY_POOL, ({ spec }) => [poolKey(spec.driver, spec.pool.name)]);
+    claims.addIndex(BY_POOL, allocatedPoolKeys);
+    const slicesOf: PoolLookup = (driver, pool) => slices.byIndex(BY_POOL, poolKey(driver, pool));
+
     /** The UIDs of pods that will be deleted. */
     const pendingEvictions = new Set<string>();
-    const recordEvent = ({ metadata: { namespace, name, uid } }: Pod, message: string): void =>
-      recorder.event(
-        { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } },
-        "Normal",
-        "DeviceTaintManagerEviction",
-        message,
-      );
-
     const ruleTracker = ctx.release.features.DRADeviceTaintRules
       ? trackTaintRules(ctx, NAME, slicesOf, () => claims.list().forEach(enqueuePodsOf))
       : undefined;
-    const queue = createWorkQueue(ctx, {
-      name: NAME,
-      workers: 8,
-      reconcile: async (key) => {
-        const { namespace, name } = splitKey(key);
-        const pod = pods.get(namespace, name);
-        if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp) return undefined;
-        const { uid = "" } = pod.metadata;
-        const now = ctx.clock.now();
-        const evictAt = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, ruleTracker?.list());
-        if (evictAt === Number.POSITIVE_INFINITY) {
-          if (pendingEvictions.delete(uid)) recordEvent(pod, "Cancelling deletion");
-          return undefined;
-        }
-        pendingEvictions.add(uid);
-        ruleTracker?.scheduleStatusUpdate();
-        if (evictAt > now) return { requeueAfterMs: evictAt - now };
-        recordEvent(pod, "Marking for deletion");
-        const evictingRules = ruleTracker?.findEvictingRules(pod) ?? [];
-        await addConditionAndDeletePod(
-          client,
-          pod,
-          "DeletionByDeviceTaintManager",
-          "Device Taint manager: deleting due to NoExecute taint",
-          timestamp(now),
-        );
-        ruleTracker?.countEviction(evictingRules);
+
+    const reconcile = async (key: string): Promise<ReconcileResult> => {
+      const { namespace, name } = splitKey(key);
+      const pod = pods.get(namespace, name);
+      if (!pod?.spec.nodeName || pod.metadata.deletionTimestamp) return undefined;
+
+      const { uid = "" } = pod.metadata;
+      const now = ctx.clock.now();
+      const evictAt = podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf, ruleTracker?.list());
+      if (evictAt === NEVER) {
+        const wasPending = pendingEvictions.delete(uid);
+        if (wasPending) recordEvent(recorder, pod, "Cancelling deletion");
         return undefined;
-      },
-    });
+      }
+      pendingEvictions.add(uid);
+      ruleTracker?.scheduleStatusUpdate();
+      if (evictAt > now) return { requeueAfterMs: evictAt - now };
+
+      recordEvent(recorder, pod, "Marking for deletion");
+      const evictingRules = ruleTracker?.findEvictingRules(pod) ?? [];
+      await addConditionAndDeletePod(
+        client,
+        pod,
+        "DeletionByDeviceTaintManager",
+        "Device Taint manager: deleting due to NoExecute taint",
+        timestamp(now),
+      );
+      ruleTracker?.countEviction(evictingRules);
+      return undefined;
+    };
+    const queue = createWorkQueue(ctx, { name: NAME, workers: 8, reconcile });
+
     const enqueuePodsOf = (claim: ResourceClaim): void => {
-      const isTainted = claimDeadline(claim, slicesOf, ruleTracker?.list()) !== Number.POSITIVE_INFINITY;
-      for (const { name, uid } of claim.status?.reservedFor ?? [])
+      const isTainted = claimDeadline(claim, slicesOf, ruleTracker?.list()) !== NEVER;
+      for (const { name, uid } of claim.status?.reservedFor ?? []) {
         if (isTainted || pendingEvictions.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
+      }
     };
     const onSliceChange = (slice: ResourceSlice, old?: ResourceSlice): void => {
       const { driver, pool, devices = [] } = slice.spec;
-      if ([...devices, ...(old?.spec.devices ?? [])].some(hasNoExecuteTaint))
-        for (const claim of claims.byIndex(BY_POOL, `${driver}/${pool.name}`)) enqueuePodsOf(claim);
+      const isOrWasTainted = devices.some(hasNoExecuteTaint) || old?.spec.devices?.some(hasNoExecuteTaint);
+      if (!isOrWasTainted) return;
+      for (const claim of claims.byIndex(BY_POOL, poolKey(driver, pool.name))) enqueuePodsOf(claim);
     };
+
     return stoppable(
       slices.handle({
         add: (slice) => onSliceChange(slice),
@@ -100,7 +110,8 @@ export const deviceTaintEvictionController: Controller = {
           if (pod.spec.resourceClaims && pod.spec.nodeName && !old.spec.nodeName) queue.add(keyOf(pod));
         },
         delete: ({ metadata }) => {
-          if (pendingEvictions.delete(metadata.uid ?? "")) ruleTracker?.scheduleStatusUpdate();
+          const wasPending = pendingEvictions.delete(metadata.uid ?? "");
+          if (wasPending) ruleTracker?.scheduleStatusUpdate();
         },
       }),
       () => ruleTracker?.stop(),

@@ -20,10 +20,13 @@ import { evictionCondition, type RuleImpact } from "./rule-condition.js";
 /** The delay between a pod change and the update of a rule's status. Source: ruleStatusPeriod. */
 const STATUS_DELAY_MS = 10_000;
 
+const NO_SLICES: PoolLookup = () => [];
+
 interface TaintRuleTracker extends RunningController {
   list(): readonly DeviceTaintRule[];
   /** Returns the rules that evict a pod, now or when its tolerations end. */
   findEvictingRules(pod: Pod): readonly DeviceTaintRule[];
+  /** Adds one evicted pod to the count of each rule. */
   countEviction(evictingRules: readonly DeviceTaintRule[]): void;
   /** Schedules a status update for the NoExecute rules. */
   scheduleStatusUpdate(): void;
@@ -44,23 +47,17 @@ export function trackTaintRules(
   const pods = ctx.informers.informer(PODS);
   const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
+  /** The number of pods that each rule has evicted. */
   const evictionsByUid = new Map<string | undefined, number>();
 
-  /**
-   * Whether this rule alone would evict the pod. The slice lookup returns nothing, so that the taints in ResourceSlices
-   * are ignored.
-   */
-  const evicts = (rule: DeviceTaintRule, pod: Pod): boolean =>
-    Number.isFinite(
-      podDeadline(
-        pod,
-        (name) => claims.get(pod.metadata.namespace ?? "", name),
-        () => [],
-        [rule],
-      ),
-    );
+  /** Whether this rule alone would evict the pod, ignoring the taints in ResourceSlices. */
+  function evicts(rule: DeviceTaintRule, pod: Pod): boolean {
+    const getClaim = (name: string): ResourceClaim | undefined => claims.get(pod.metadata.namespace ?? "", name);
+    return Number.isFinite(podDeadline(pod, getClaim, NO_SLICES, [rule]));
+  }
 
   function measureImpact(rule: DeviceTaintRule): RuleImpact {
+    // Whatever the rule's effect is, find the pods that it would evict with the effect NoExecute.
     const ruleAsNoExecute = {
       ...rule,
       spec: { ...rule.spec, taint: { key: "", ...rule.spec.taint, effect: "NoExecute" } },
@@ -91,7 +88,9 @@ export function trackTaintRules(
       observedGeneration: generation,
       lastTransitionTime,
     };
-    if (rule.status?.conditions?.some((old) => semanticEqual({ ...old, lastTransitionTime }, condition))) return;
+    const isUpToDate = rule.status?.conditions?.some((old) => semanticEqual({ ...old, lastTransitionTime }, condition));
+    if (isUpToDate) return;
+
     const configuration = {
       apiVersion: "resource.k8s.io/v1",
       kind: "DeviceTaintRule",
@@ -126,6 +125,7 @@ export function trackTaintRules(
       onChange();
     },
   });
+
   return {
     list: () => rules.list(),
     findEvictingRules: (pod) => rules.list().filter((rule) => evicts(rule, pod)),
@@ -134,8 +134,9 @@ export function trackTaintRules(
         evictionsByUid.set(metadata.uid, (evictionsByUid.get(metadata.uid) ?? 0) + 1);
     },
     scheduleStatusUpdate() {
-      for (const { metadata, spec } of rules.list())
+      for (const { metadata, spec } of rules.list()) {
         if (spec.taint?.effect === "NoExecute") queue.addAfter(metadata.name ?? "", STATUS_DELAY_MS);
+      }
     },
     ...stoppable(unsubscribe, queue.stop),
   };

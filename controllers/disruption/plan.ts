@@ -62,8 +62,9 @@ export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Po
     const evictedAt = budget.status?.disruptedPods?.[pod.metadata.name ?? ""];
     if (evictedAt === undefined || pod.metadata.deletionTimestamp) continue;
     const deletionDeadline = (parseTime(evictedAt) ?? 0) + DELETION_TIMEOUT_MS;
-    if (deletionDeadline < now) overdue.push(pod);
-    else {
+    if (deletionDeadline < now) {
+      overdue.push(pod);
+    } else {
       awaitingDeletion[pod.metadata.name ?? ""] = evictedAt;
       recheckAt = Math.min(recheckAt ?? deletionDeadline, deletionDeadline);
     }

@@ -26,6 +26,7 @@ interface HintInput {
   readonly changes: SliceChanges;
   /** Slices that need no other update. */
   readonly unchanged: readonly EndpointSlice[];
+  /** Returns each zone's share of the cluster's CPU, which topology-aware hints follow. */
   shares?(): ZoneShares | undefined;
 }
 
@@ -46,13 +47,12 @@ const hintByDistribution =
   (distribution: string) =>
   (endpoint: Endpoint): Endpoint => {
     if (!endpoint.conditions?.ready) return endpoint;
-    const forZones = endpoint.zone === undefined ? undefined : [{ name: endpoint.zone }];
-    const forNodes =
-      endpoint.nodeName !== undefined && distribution === "PreferSameNode" ? [{ name: endpoint.nodeName }] : undefined;
+    const { zone, nodeName } = endpoint;
+    const hints: Endpoint["hints"] = {};
+    if (zone !== undefined) hints.forZones = [{ name: zone }];
+    if (nodeName !== undefined && distribution === "PreferSameNode") hints.forNodes = [{ name: nodeName }];
     const rest = withoutHints(endpoint);
-    return forZones || forNodes
-      ? { ...rest, hints: { ...(forZones && { forZones }), ...(forNodes && { forNodes }) } }
-      : rest;
+    return hints.forZones || hints.forNodes ? { ...rest, hints } : rest;
   };
 
 const sameHints = (a: EndpointSlice, b: EndpointSlice): boolean =>
@@ -69,45 +69,50 @@ function updateAllEndpoints({ changes, unchanged }: HintInput, change: (endpoint
   };
 }
 
+interface HintedSliceChanges {
+  readonly changes: SliceChanges;
+  /** The Event to record if topology-aware hints were turned on or off. */
+  readonly event?: HintEvent;
+}
+
+const HINTS_ENABLED_EVENT: HintEvent = {
+  type: "Normal",
+  reason: "TopologyAwareHintsEnabled",
+  message: "Topology Aware Hints has been enabled",
+};
+const hintsDisabledEvent = (message: string): HintEvent => ({
+  type: "Warning",
+  reason: "TopologyAwareHintsDisabled",
+  message,
+});
+
 /** Adds hints to the planned slices. Also updates `state`, the Service's cached topology hints. */
-export function withHints(
-  input: HintInput,
-  state: HintState,
-): { readonly changes: SliceChanges; readonly event?: HintEvent } {
-  const { service, type, changes, unchanged } = input;
-  if (!wantsTopologyHints(service)) {
-    const distribution: string | undefined = service.spec?.trafficDistribution;
-    const event = state.isAnnounced
-      ? ({
-          type: "Warning",
-          reason: "TopologyAwareHintsDisabled",
-          message: "Topology Aware Hints has been disabled",
-        } as const)
-      : undefined;
-    state.clearAllocation(type);
-    return {
-      event,
-      changes: updateAllEndpoints(
-        input,
-        distribution && TRAFFIC_DISTRIBUTIONS.includes(distribution) ? hintByDistribution(distribution) : withoutHints,
-      ),
-    };
-  }
+export function withHints(input: HintInput, state: HintState): HintedSliceChanges {
+  return wantsTopologyHints(input.service) ? withTopologyHints(input, state) : withDistributionHints(input, state);
+}
+
+function withDistributionHints(input: HintInput, state: HintState): HintedSliceChanges {
+  const event = state.isAnnounced ? hintsDisabledEvent("Topology Aware Hints has been disabled") : undefined;
+  state.clearAllocation(input.type);
+
+  const distribution = input.service.spec?.trafficDistribution ?? "";
+  const updateHints = TRAFFIC_DISTRIBUTIONS.includes(distribution) ? hintByDistribution(distribution) : withoutHints;
+  return { event, changes: updateAllEndpoints(input, updateHints) };
+}
+
+function withTopologyHints(input: HintInput, state: HintState): HintedSliceChanges {
+  const { type, changes, unchanged } = input;
   const topologyHints = hintsByTopology([...changes.create, ...changes.update], unchanged, input.shares?.());
   if ("message" in topologyHints) {
+    // Hints cannot be assigned, and the message says why.
     state.clearAllocation(type);
     return {
-      event: { type: "Warning", reason: "TopologyAwareHintsDisabled", message: topologyHints.message },
+      event: hintsDisabledEvent(topologyHints.message),
       changes: updateAllEndpoints(input, withoutHints),
     };
   }
-  const event = state.isAnnounced
-    ? undefined
-    : ({
-        type: "Normal",
-        reason: "TopologyAwareHintsEnabled",
-        message: "Topology Aware Hints has been enabled",
-      } as const);
+
+  const event = state.isAnnounced ? undefined : HINTS_ENABLED_EVENT;
   state.setAllocation(type, topologyHints.perZone);
   const createCount = changes.create.length;
   return {

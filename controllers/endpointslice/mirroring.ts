@@ -33,31 +33,33 @@ export const endpointSliceMirroringController: Controller = {
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
     slices.addIndex(BY_SERVICE, (slice) => (isManaged(slice) ? [serviceKeyOf(slice)] : []));
 
-    const queue = createWorkQueue(ctx, {
-      name: "endpointslice-mirroring-controller",
-      workers: 5,
-      reconcile: async (key) => {
-        const { namespace, name } = splitKey(key);
-        const source = endpoints.get(namespace, name);
-        const service = services.get(namespace, name);
-        const existing = slices.byIndex(BY_SERVICE, key).filter((slice) => !slice.metadata.deletionTimestamp);
-        const needsMirror = source && shouldMirror(source) && service && !service.spec?.selector;
-        const plan = planMirror(needsMirror ? source : undefined, existing);
-        const involvedObject = {
-          apiVersion: "v1",
-          kind: "Endpoints",
-          ...(source ?? { metadata: { namespace, name } }),
-        };
-        for (const [reason, message] of plan.warnings) recorder.event(involvedObject, "Warning", reason, message);
-        await Promise.all([
-          ...(source?.metadata.deletionTimestamp ? [] : plan.create.map((slice) => client.create(namespace, slice))),
-          ...plan.update.map((slice) => client.update(namespace, slice)),
-          ...plan.delete.map((slice) =>
-            client.delete(namespace, slice.metadata.name ?? "").catch(ignoreErrors(isNotFound)),
-          ),
-        ]).catch(ignoreErrors(isNamespaceTerminating));
-      },
-    });
+    const reconcile = async (key: string): Promise<void> => {
+      const { namespace, name } = splitKey(key);
+      const source = endpoints.get(namespace, name);
+      const service = services.get(namespace, name);
+      const existing = slices.byIndex(BY_SERVICE, key).filter((slice) => !slice.metadata.deletionTimestamp);
+      const needsMirror = source && shouldMirror(source) && service && !service.spec?.selector;
+      // Without a source, the plan deletes all existing slices.
+      const plan = planMirror(needsMirror ? source : undefined, existing);
+
+      const involvedObject = {
+        apiVersion: "v1",
+        kind: "Endpoints",
+        ...(source ?? { metadata: { namespace, name } }),
+      };
+      for (const [reason, message] of plan.warnings) recorder.event(involvedObject, "Warning", reason, message);
+
+      const slicesToCreate = source?.metadata.deletionTimestamp ? [] : plan.create;
+      await Promise.all([
+        ...slicesToCreate.map((slice) => client.create(namespace, slice)),
+        ...plan.update.map((slice) => client.update(namespace, slice)),
+        ...plan.delete.map((slice) =>
+          client.delete(namespace, slice.metadata.name ?? "").catch(ignoreErrors(isNotFound)),
+        ),
+      ]).catch(ignoreErrors(isNamespaceTerminating));
+    };
+    const queue = createWorkQueue(ctx, { name: "endpointslice-mirroring-controller", workers: 5, reconcile });
+
     const onServiceChange = (service: Service): void => {
       if (endpoints.get(service.metadata.namespace ?? "", service.metadata.name ?? "")) queue.add(keyOf(service));
     };
@@ -70,12 +72,15 @@ export const endpointSliceMirroringController: Controller = {
       const service = services.get(object.metadata.namespace ?? "", object.metadata.name ?? "");
       if (!service?.spec?.selector || slices.byIndex(BY_SERVICE, keyOf(object)).length > 0) queue.add(keyOf(object));
     };
+
     const cleanups = [
       services.handle({
         canWait: true,
         add: onServiceChange,
         update: (service, old) => {
-          if ((service.spec?.selector === undefined) !== (old.spec?.selector === undefined)) onServiceChange(service);
+          const hasSelector = service.spec?.selector !== undefined;
+          const hadSelector = old.spec?.selector !== undefined;
+          if (hasSelector !== hadSelector) onServiceChange(service);
         },
         delete: onServiceChange,
       }),

@@ -27,7 +27,21 @@ const BY_NODE = "resourceslice/node";
 const BY_POOL = "resourceslice/pool";
 const BY_RESOURCE = "deviceclass/resource";
 const EXTENDED_CLAIMS_BY_POD = "resourceclaim/extended";
+/** The key in the `BY_NODE` index for slices that concern every node. */
+const ALL_NODES = "";
+
 const uidOf = ({ metadata }: ResourceClaim): string => metadata.uid ?? "";
+
+function nodeIndexKeys({ spec }: ResourceSlice): string[] {
+  if (spec.sharedCounters?.length) return [ALL_NODES];
+  return [spec.nodeName ?? ALL_NODES];
+}
+
+/** Returns the UID of the pod for whose extended resources a claim was created. The list is empty for other claims. */
+function extendedClaimOwners({ metadata: { annotations, ownerReferences = [] } }: ResourceClaim): string[] {
+  if (annotations?.[EXTENDED_CLAIM] !== "true") return [];
+  return ownerReferences.filter(({ controller }) => controller).map(({ uid }) => uid);
+}
 
 export class DeviceInventory implements DeviceListers {
   readonly claims: Informer<ResourceClaim>;
@@ -52,18 +66,15 @@ export class DeviceInventory implements DeviceListers {
     this.claims = informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
     this.deviceClasses = informers.informer<DeviceClass>(DEVICE_CLASSES);
     this.deviceClasses.addIndex(BY_RESOURCE, resourcesOfClass);
-    this.claims.addIndex(EXTENDED_CLAIMS_BY_POD, ({ metadata: { annotations, ownerReferences = [] } }) =>
-      annotations?.[EXTENDED_CLAIM] === "true"
-        ? ownerReferences.filter(({ controller }) => controller).map(({ uid }) => uid)
-        : [],
-    );
+    this.claims.addIndex(EXTENDED_CLAIMS_BY_POD, extendedClaimOwners);
+
     const slices = informers.informer<ResourceSlice>(RESOURCE_SLICES);
-    // Slices with shared counters or without a node name get the key "", which `forNode` includes for every node.
-    slices.addIndex(BY_NODE, ({ spec }) => [spec.sharedCounters?.length ? "" : (spec.nodeName ?? "")]);
+    slices.addIndex(BY_NODE, nodeIndexKeys);
     slices.addIndex(BY_POOL, ({ spec }) => [`${spec.driver}/${spec.pool.name}`]);
     this.allSlices = slices;
     this.slices = {
-      forNode: (node) => this.applyTaintRules([...slices.byIndex(BY_NODE, node), ...slices.byIndex(BY_NODE, "")]),
+      forNode: (node) =>
+        this.applyTaintRules([...slices.byIndex(BY_NODE, node), ...slices.byIndex(BY_NODE, ALL_NODES)]),
       forPool: (driver, pool) => this.applyTaintRules(slices.byIndex(BY_POOL, `${driver}/${pool}`)),
     };
   }
@@ -81,17 +92,22 @@ export class DeviceInventory implements DeviceListers {
   claim(namespace: string, name: string): ResourceClaim | undefined {
     return this.claims.get(namespace, name);
   }
+
   classes = (name: string): DeviceClass | undefined => this.deviceClasses.get("", name);
+
   /** The oldest class that provides the extended resource. Source: extendedresourcecache.go. */
   classFor(resource: string): DeviceClass | undefined {
     const creationSortKey = ({ metadata }: DeviceClass): string => `${metadata.creationTimestamp} ${metadata.name}`;
-    return [...this.deviceClasses.byIndex(BY_RESOURCE, resource)].sort((a, b) =>
-      creationSortKey(a) < creationSortKey(b) ? -1 : 1,
-    )[0];
+    const classes = this.deviceClasses.byIndex(BY_RESOURCE, resource);
+    const [oldest] = classes.toSorted((a, b) => (creationSortKey(a) < creationSortKey(b) ? -1 : 1));
+    return oldest;
   }
+
   extendedClaimOf(podUid: string): ResourceClaim | undefined {
     return this.claims.byIndex(EXTENDED_CLAIMS_BY_POD, podUid)[0];
   }
+
+  /** Whether the scheduler has chosen devices for the claim, and is still writing the allocation. */
   isPending(claim: ResourceClaim): boolean {
     return this.pendingAllocations.has(uidOf(claim));
   }
@@ -99,6 +115,7 @@ export class DeviceInventory implements DeviceListers {
   /** Watches claims, classes and slices. Returns functions that remove the handlers. */
   watch(notifyChange: ClusterChangeListener): (() => void)[] {
     const onClaim = (current: ResourceClaim, old?: ResourceClaim): void => {
+      // If the claim was replaced by one with the same name, release the old claim's devices.
       if (old && uidOf(old) !== uidOf(current)) this.allocated.set(uidOf(old), undefined);
       this.allocated.set(uidOf(current), current.status?.allocation ?? this.pendingAllocations.get(uidOf(current)));
       notifyChange("ResourceClaim", current, old);
@@ -141,10 +158,8 @@ export class DeviceInventory implements DeviceListers {
       if (!allocation) continue;
       this.pendingAllocations.delete(uidOf(claim));
       const current = this.claims.get(claim.metadata.namespace ?? "", claim.metadata.name ?? "");
-      this.allocated.set(
-        uidOf(claim),
-        current && uidOf(current) === uidOf(claim) ? current.status?.allocation : undefined,
-      );
+      const stillExists = current !== undefined && uidOf(current) === uidOf(claim);
+      this.allocated.set(uidOf(claim), stillExists ? current.status?.allocation : undefined);
     }
   }
 }

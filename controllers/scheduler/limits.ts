@@ -75,6 +75,22 @@ function addInTreeVolume(
   if (driver) counted.set(uniqueVolumeName(driver, volumeId), driver);
 }
 
+/**
+ * Returns the CSI driver toward whose limit a claim without a PersistentVolume counts, according to its StorageClass.
+ */
+function driverOfUnboundClaim(
+  claim: PersistentVolumeClaim,
+  csiNode: CSINode | undefined,
+  listers: VolumeListers,
+): string | undefined {
+  const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
+  if (!provisioner) return undefined;
+  const replacementDriver = migratedDriver(provisioner);
+  if (!replacementDriver) return provisioner;
+  // A claim with an in-tree provisioner counts only if attach limits apply to that plugin and the node has a CSINode.
+  return csiNode && COUNTED_PLUGINS.has(provisioner) ? replacementDriver : undefined;
+}
+
 function addClaimVolume(
   claim: PersistentVolumeClaim,
   csiNode: CSINode | undefined,
@@ -82,19 +98,14 @@ function addClaimVolume(
   counted: CountedVolumes,
 ): void {
   const volume = claim.spec.volumeName ? listers.volume(claim.spec.volumeName) : undefined;
-  if (volume?.spec.csi)
-    counted.set(uniqueVolumeName(volume.spec.csi.driver, volume.spec.csi.volumeHandle), volume.spec.csi.driver);
-  else if (volume) addInTreeVolume(volume.spec, csiNode, counted);
-  else {
-    // Without a PersistentVolume, count the claim as one volume of its StorageClass's driver.
-    const provisioner = listers.storageClass(claimClass(claim))?.provisioner;
-    if (!provisioner) return;
-    const replacementDriver = migratedDriver(provisioner);
-    // A claim with an in-tree provisioner counts only if attach limits apply to that plugin and the node has a CSINode.
-    if (replacementDriver && !(csiNode && COUNTED_PLUGINS.has(provisioner))) return;
-    const driver = replacementDriver ?? provisioner;
-    counted.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
+  if (!volume) {
+    const driver = driverOfUnboundClaim(claim, csiNode, listers);
+    if (driver) counted.set(`claim ${claim.metadata.namespace}/${claim.metadata.name}`, driver);
+    return;
   }
+  const { csi } = volume.spec;
+  if (csi) counted.set(uniqueVolumeName(csi.driver, csi.volumeHandle), csi.driver);
+  else addInTreeVolume(volume.spec, csiNode, counted);
 }
 
 /**
@@ -103,14 +114,32 @@ function addClaimVolume(
  */
 function addPodVolumes(pod: Pod, csiNode: CSINode | undefined, listers: VolumeListers, counted: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
-    const name = claimNameOf(pod, volume);
-    if (name === undefined) addInTreeVolume(volume, csiNode, counted);
-    else {
-      const claim = listers.claim(pod.metadata.namespace ?? "", name);
-      if (claim && (!volume.ephemeral || claimIsForPod(pod, claim))) addClaimVolume(claim, csiNode, listers, counted);
+    const claimName = claimNameOf(pod, volume);
+    if (claimName === undefined) {
+      addInTreeVolume(volume, csiNode, counted);
+      continue;
     }
+    const claim = listers.claim(pod.metadata.namespace ?? "", claimName);
+    if (!claim) continue;
+    const belongsToOtherPod = volume.ephemeral && !claimIsForPod(pod, claim);
+    if (!belongsToOtherPod) addClaimVolume(claim, csiNode, listers, counted);
   }
 }
+
+function addAttachedVolumes(
+  attachments: readonly VolumeAttachment[],
+  listers: VolumeListers,
+  counted: CountedVolumes,
+): void {
+  for (const { spec } of attachments) {
+    const volumeName = spec.source.persistentVolumeName;
+    const csi = volumeName ? listers.volume(volumeName)?.spec.csi : undefined;
+    if (csi && spec.attacher) counted.set(uniqueVolumeName(spec.attacher, csi.volumeHandle), spec.attacher);
+  }
+}
+
+const countForDriver = (volumes: CountedVolumes, driver: string): number =>
+  [...volumes.values()].filter((d) => d === driver).length;
 
 /** The maximum number of attached volumes on a node, by driver. Drivers without a limit are omitted. */
 export function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, number> {
@@ -126,24 +155,21 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
   const csiNode = listers.csiNode(node.name);
   const limits = volumeLimits(csiNode);
   if (limits.size === 0) return false;
+
   const neededVolumes: CountedVolumes = new Map();
   addPodVolumes(pod, csiNode, listers, neededVolumes);
   if (neededVolumes.size === 0) return false;
+
   const attachments = listers.attachments(node.name);
   // Skip the exact count if even an overestimate of the node's volumes is within the lowest limit.
   if (node.volumes + attachments.length + neededVolumes.size <= Math.min(...limits.values())) return false;
+
   const attached: CountedVolumes = new Map();
   for (const other of node.pods.values()) addPodVolumes(other.pod, csiNode, listers, attached);
   for (const name of attached.keys()) neededVolumes.delete(name);
   // A volume that no pod uses any more still counts toward the limit until it is detached.
-  for (const { spec } of attachments) {
-    const csi = spec.source.persistentVolumeName
-      ? listers.volume(spec.source.persistentVolumeName)?.spec.csi
-      : undefined;
-    if (csi && spec.attacher) attached.set(uniqueVolumeName(spec.attacher, csi.volumeHandle), spec.attacher);
-  }
-  const countForDriver = (volumes: CountedVolumes, driver: string): number =>
-    [...volumes.values()].filter((d) => d === driver).length;
+  addAttachedVolumes(attachments, listers, attached);
+
   return [...new Set(neededVolumes.values())].some((driver) => {
     const limit = limits.get(driver);
     return limit !== undefined && countForDriver(attached, driver) + countForDriver(neededVolumes, driver) > limit;

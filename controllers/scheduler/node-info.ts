@@ -27,6 +27,7 @@ export interface PodInfo {
   /** Like `requests`, but with default amounts for unset CPU and memory requests. */
   readonly nonZero: SchedulerResources;
   readonly ports: readonly HostPort[];
+  /** The required terms of pod affinity and anti-affinity. Preferred terms are not included. */
   readonly affinity: readonly PodAffinityTerm[];
   readonly antiAffinity: readonly PodAffinityTerm[];
   /** The keys of the pod's PersistentVolumeClaims. */
@@ -35,16 +36,21 @@ export interface PodInfo {
   readonly owner: string;
 }
 
+const isSamePort = (a: HostPort, b: HostPort): boolean =>
+  a.ip === b.ip && a.protocol === b.protocol && a.port === b.port;
+
+/** Lists the host ports of a pod's main containers and sidecars. */
 export function hostPorts(pod: Pod): HostPort[] {
   const result: HostPort[] = [];
   const addPorts = (ports: readonly ContainerPort[] | undefined): void => {
-    for (const port of ports ?? [])
-      if (port.hostPort)
-        result.push({ ip: port.hostIP || "0.0.0.0", protocol: port.protocol || "TCP", port: port.hostPort });
+    for (const { hostIP, protocol, hostPort } of ports ?? []) {
+      if (hostPort) result.push({ ip: hostIP || "0.0.0.0", protocol: protocol || "TCP", port: hostPort });
+    }
   };
   for (const container of pod.spec.containers ?? []) addPorts(container.ports);
-  for (const container of pod.spec.initContainers ?? [])
+  for (const container of pod.spec.initContainers ?? []) {
     if (container.restartPolicy === "Always") addPorts(container.ports);
+  }
   return result;
 }
 
@@ -93,6 +99,7 @@ export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInf
 export class NodeInfo {
   readonly pods = new Map<string, PodInfo>();
   readonly requested = noResources();
+  /** Like `requested`, but with default amounts for unset CPU and memory requests. */
   readonly nonZero = noResources();
   readonly ports: HostPort[] = [];
   /** An upper bound on the number of volumes that the node's pods attach. */
@@ -101,6 +108,7 @@ export class NodeInfo {
   maxPods = 0;
   /** Undefined if pods are assigned to this name but no such Node exists. */
   node: Node | undefined;
+
   // Copies of fields that are read on hundreds of nodes for each pod. In a large cluster, reading them from the Node
   // object causes CPU cache misses.
   labels: Readonly<Record<string, string>> = {};
@@ -109,6 +117,7 @@ export class NodeInfo {
   hasHostname = false;
   zone: string | undefined;
   podCount = 0;
+
   // The last requests that fitted on this node, cached until the node or its pods change. Source: the idea of
   // upstream's opportunistic batching.
   hasRoomFor: SchedulerResources | undefined;
@@ -144,9 +153,7 @@ export class NodeInfo {
     } else {
       this.pods.delete(info.key);
       for (const port of info.ports) {
-        const index = this.ports.findIndex(
-          (p) => p.ip === port.ip && p.protocol === port.protocol && p.port === port.port,
-        );
+        const index = this.ports.findIndex((used) => isSamePort(used, port));
         if (index >= 0) this.ports.splice(index, 1);
       }
     }
@@ -176,7 +183,7 @@ export class ClusterInfo {
   /** Nodes that exist, in name order. */
   get nodes(): readonly NodeInfo[] {
     this.sortedNodes ??= [...this.byName.values()]
-      .filter((node) => node.node)
+      .filter((info) => info.node !== undefined)
       .sort((a, b) => (a.name < b.name ? -1 : 1));
     return this.sortedNodes;
   }

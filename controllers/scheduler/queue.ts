@@ -9,6 +9,7 @@ import type { PodInfo } from "./node-info.js";
 interface QueuedPod {
   readonly key: string;
   readonly priority: number;
+  /** Counts up as pods are added. Among pods of equal priority, the lowest number goes first. */
   readonly order: number;
 }
 
@@ -60,7 +61,7 @@ export class SchedulingQueue {
   /** Takes the next pod out of the queue. */
   next(): string | undefined {
     if (this.needsSort) {
-      // Sort in ascending order, because pods are popped from the end.
+      // Pods are popped from the end, so the highest priority and the longest wait go last.
       this.sorted.sort((a, b) => a.priority - b.priority || b.order - a.order);
       this.needsSort = false;
     }
@@ -76,6 +77,7 @@ export class SchedulingQueue {
   get length(): number {
     return this.active.size;
   }
+
   has(key: string): boolean {
     return this.active.has(key) || this.parked.has(key) || this.backoffTimers.has(key);
   }

@@ -3,7 +3,7 @@
  * While its binding is in progress, a pod is "assumed": the cache already counts it on the chosen node.
  */
 import type { Client } from "../../client/client.js";
-import type { DecisionNotes } from "../../client/component/journal.js";
+import type { DecisionNotes, DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import type { ControllerContext, RunningController, Timer } from "../../client/component/types.js";
 import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { createEventSeriesRecorder, type EventSeriesRecorder } from "../../client/events/series.js";
@@ -52,6 +52,17 @@ const MAX_UNSCHEDULABLE_MS = 5 * 60_000;
 const usesDefaultScheduler = (pod: Pod): boolean => (pod.spec.schedulerName ?? NAME) === NAME;
 const isGated = (pod: Pod): boolean => (pod.spec.schedulingGates?.length ?? 0) > 0;
 
+const hasNewSpecOrLabels = (pod: Pod, old: Pod): boolean =>
+  old.metadata.generation !== pod.metadata.generation || !isEqual(old.metadata.labels, pod.metadata.labels);
+
+/**
+ * Most updates of a scheduled pod change only its status. Those do not affect scheduling, unless they report a resize.
+ */
+const affectsScheduling = (pod: Pod, old: Pod): boolean =>
+  hasNewSpecOrLabels(pod, old) ||
+  old.metadata.deletionTimestamp !== pod.metadata.deletionTimestamp ||
+  !isEqual(resizeState(old), resizeState(pod));
+
 export class Scheduler implements RunningController {
   private readonly client: Client;
   private readonly cache: SchedulerCache;
@@ -76,18 +87,16 @@ export class Scheduler implements RunningController {
     this.recordEvent = createEventSeriesRecorder(ctx, this.client, NAME);
     this.notes = ctx.journal.notes(NAME, "Pod");
     this.binding = new BindingCycle(ctx, this.client, this.recordEvent);
-    this.evictions = new Evictions(this.client, ctx.clock, this.recordEvent, this.binding, (key) =>
-      this.queue.add(key),
-    );
-    this.queue = new SchedulingQueue(
-      ctx.clock,
-      () => this.wake(),
-      (key) => {
-        const pod = this.getPod(key);
-        return pod ? (pod.spec.priority ?? 0) : undefined;
-      },
-    );
+
+    const requeue = (key: string): void => this.queue.add(key);
+    this.evictions = new Evictions(this.client, ctx.clock, this.recordEvent, this.binding, requeue);
+    const priorityOf = (key: string): number | undefined => {
+      const pod = this.getPod(key);
+      return pod ? (pod.spec.priority ?? 0) : undefined;
+    };
+    this.queue = new SchedulingQueue(ctx.clock, () => this.wake(), priorityOf);
     this.registerHandlers();
+
     const flushUnschedulable = (): void => {
       this.queue.activateStale(MAX_UNSCHEDULABLE_MS);
       this.flushTimer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
@@ -128,15 +137,7 @@ export class Scheduler implements RunningController {
   private registerHandlers(): void {
     const { pods, devices } = this.cache;
     this.cleanups.push(
-      this.ctx.journal.source(NAME, ({ kind, namespace = "", name }) => {
-        const pod = kind === "Pod" ? pods.get(namespace, name) : undefined;
-        if (pod) return explainSkippedPod(pod, NAME, this.waitsForDevices(pod));
-        const { volumes } = this.cache.context;
-        const claim = kind === "PersistentVolumeClaim" ? volumes.claim(namespace, name) : undefined;
-        const activePodsUsingClaim = (key: string): Pod[] =>
-          pods.list(namespace).filter((pod) => !isPodTerminal(pod) && claimKeysOf(pod).includes(key));
-        return claim ? explainUnscheduledClaim(claim, activePodsUsingClaim(keyOf(claim)), volumes) : [];
-      }),
+      this.ctx.journal.source(NAME, (object) => this.explain(object)),
       ...this.cache.watch(this.onClusterChange, (claim) => this.binding.onClaimChange(claim)),
       devices.claims.handle({
         add: (claim) => this.onDeviceClaim(claim),
@@ -150,11 +151,27 @@ export class Scheduler implements RunningController {
     );
   }
 
+  /** Tells `mockube why` what a pod or PersistentVolumeClaim is waiting for. */
+  private explain({ kind, namespace = "", name }: NamedObject): readonly DecisionStatement[] {
+    const { pods, context } = this.cache;
+    if (kind === "Pod") {
+      const pod = pods.get(namespace, name);
+      return pod ? explainSkippedPod(pod, NAME, this.waitsForDevices(pod)) : [];
+    }
+    const claim = kind === "PersistentVolumeClaim" ? context.volumes.claim(namespace, name) : undefined;
+    if (!claim) return [];
+    const claimKey = keyOf(claim);
+    const activePods = pods.list(namespace).filter((pod) => !isPodTerminal(pod) && claimKeysOf(pod).includes(claimKey));
+    return explainUnscheduledClaim(claim, activePods, context.volumes);
+  }
+
   private onPodChange(pod: Pod, old?: Pod): void {
-    // The pod was replaced without a deletion event.
-    if (old && old.metadata.uid !== pod.metadata.uid) this.onPodGone(old);
+    // A pod can be replaced without a deletion event.
+    const wasReplaced = old !== undefined && old.metadata.uid !== pod.metadata.uid;
+    if (wasReplaced) this.onPodGone(old);
+
     if (isPodTerminal(pod)) this.onPodGone(pod);
-    else if (pod.spec.nodeName) this.onAssignedPod(pod, old?.metadata.uid === pod.metadata.uid ? old : undefined);
+    else if (pod.spec.nodeName) this.onAssignedPod(pod, wasReplaced ? undefined : old);
     else if (usesDefaultScheduler(pod)) this.onPendingPod(pod, old);
   }
 
@@ -162,17 +179,10 @@ export class Scheduler implements RunningController {
     const key = keyOf(pod);
     this.dequeue(key);
     this.cache.assumed.delete(key);
+
     const oldAssignedPod = old?.spec.nodeName ? old : undefined;
-    // Most updates of a scheduled pod change only its status. Those do not affect scheduling, unless they report a
-    // resize.
-    const unchanged =
-      oldAssignedPod !== undefined &&
-      this.cache.cluster.nodeOfPod(key)?.name === pod.spec.nodeName &&
-      oldAssignedPod.metadata.generation === pod.metadata.generation &&
-      isEqual(oldAssignedPod.metadata.labels, pod.metadata.labels) &&
-      oldAssignedPod.metadata.deletionTimestamp === pod.metadata.deletionTimestamp &&
-      isEqual(resizeState(oldAssignedPod), resizeState(pod));
-    if (unchanged) {
+    const isCachedOnNode = this.cache.cluster.nodeOfPod(key)?.name === pod.spec.nodeName;
+    if (oldAssignedPod && isCachedOnNode && !affectsScheduling(pod, oldAssignedPod)) {
       this.cache.cluster.renewPod(key, pod);
       return;
     }
@@ -188,15 +198,15 @@ export class Scheduler implements RunningController {
       return;
     }
     if (this.cache.assumed.has(key)) return;
+
     // Adopt the nomination in the pod's status. It may come from another component, or from this scheduler before a
     // restart.
     const nominated = pod.status?.nominatedNodeName ?? "";
     if (nominated !== (old?.status?.nominatedNodeName ?? "")) this.nominate(podInfo(pod), nominated);
-    if (!this.queue.has(key)) this.queue.add(key);
-    else if (
-      old &&
-      (old.metadata.generation !== pod.metadata.generation || !isEqual(old.metadata.labels, pod.metadata.labels))
-    ) {
+
+    if (!this.queue.has(key)) {
+      this.queue.add(key);
+    } else if (old && hasNewSpecOrLabels(pod, old)) {
       const waiting = podInfo(pod);
       const { namespaceLabels } = this.cache.context;
       this.queue.onPodUpdate(waiting, (plugins) =>
@@ -240,8 +250,9 @@ export class Scheduler implements RunningController {
     if (this.cache.assumed.get(key) === pod.metadata.uid) this.cache.assumed.delete(key);
     this.removeFromNode(pod);
     for (const claim of claimKeysOf(pod)) this.binding.onClaimChange(claim);
-    if (usesClaims(pod))
+    if (usesClaims(pod)) {
       for (const name of podClaimNames(pod)) this.binding.onClaimChange(`${pod.metadata.namespace}/${name}`);
+    }
   }
 
   private removeFromNode(pod: Pod): void {
@@ -272,9 +283,12 @@ export class Scheduler implements RunningController {
   private drainQueue(): void {
     if (this.stopped) return;
     const sliceEnd = performance.now() + TIME_SLICE_MS;
-    for (let key = this.queue.next(), count = 1; key !== undefined; key = this.queue.next(), count++) {
+    let scheduledCount = 0;
+    for (let key = this.queue.next(); key !== undefined; key = this.queue.next()) {
       this.schedule(key);
-      if ((performance.now() > sliceEnd || !canStartWork(this.ctx, count)) && this.queue.length) {
+      scheduledCount++;
+      const mustYield = performance.now() > sliceEnd || !canStartWork(this.ctx, scheduledCount);
+      if (mustYield && this.queue.length > 0) {
         setImmediate(() => this.drainQueue());
         return;
       }
@@ -285,21 +299,18 @@ export class Scheduler implements RunningController {
 
   private schedule(key: string): void {
     const pod = this.getPod(key);
-    if (
-      !pod ||
-      pod.spec.nodeName ||
-      pod.metadata.deletionTimestamp ||
-      this.cache.assumed.has(key) ||
-      this.waitsForDevices(pod)
-    )
-      return;
+    if (!pod || pod.spec.nodeName || pod.metadata.deletionTimestamp) return;
+    if (this.cache.assumed.has(key) || this.waitsForDevices(pod)) return;
+    // If the pod's preemption victims are still being evicted, the pod is requeued afterwards.
     if (this.evictions.deferRetry(key)) return;
+
     const info = podInfo(pod);
     const plan = this.plan(info);
     if (!plan) return;
     this.nextStart = plan.next;
-    if ("message" in plan) this.handleUnschedulable(info, plan);
-    else {
+    if ("message" in plan) {
+      this.handleUnschedulable(info, plan);
+    } else {
       this.cache.assume(info, plan.node.name, plan.choice);
       this.runInBackground(this.bind(info, plan.node.name, plan.choice));
     }
@@ -332,6 +343,7 @@ export class Scheduler implements RunningController {
     // reactivate itself.
     if (nominated !== undefined) this.nominate(info, nominated);
     this.queue.park(info, plugins);
+
     const claimStatements = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.cache.context) : [];
     this.notes.record(key, [
       victims.length > 0
@@ -340,8 +352,13 @@ export class Scheduler implements RunningController {
       ...claimStatements,
     ]);
     this.runInBackground(this.reportFailure(pod, "Unschedulable", message, nominated));
+
     if (claimToRelease) this.runInBackground(this.binding.reservations.deallocate(claimToRelease));
-    if (!nominated || victims.length === 0) return;
+    if (nominated && victims.length > 0) this.preempt(info, nominated, victims);
+  }
+
+  /** Makes room for a pod on its nominated node. */
+  private preempt(info: PodInfo, nominated: string, victims: NoFit["victims"]): void {
     const displaced = this.cache.nominations.podsOn(nominated).filter((other) => other.priority < info.priority);
     for (const other of displaced) this.runInBackground(this.displace(other));
     this.runInBackground(this.evictions.run(info, nominated, victims));
@@ -367,10 +384,7 @@ export class Scheduler implements RunningController {
       .finally(() => this.ctx.activity.end());
   }
 
-  /**
-   * Binds an assumed pod to its node. If that fails, frees the pod's place in the cache and retries the pod with
-   * backoff.
-   */
+  /** Binds an assumed pod to its node. */
   private async bind(info: PodInfo, node: string, choice: SchedulingChoice): Promise<void> {
     const { pod, key } = info;
     const pendingClaimKeys = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
@@ -380,18 +394,7 @@ export class Scheduler implements RunningController {
     } catch (error) {
       if (this.stopped) return;
       this.cache.forgetChoice(choice);
-      // The pod may have been deleted, and replaced by a new pod with the same name.
-      if (this.cache.assumed.get(key) !== pod.metadata.uid) return;
-      this.cache.assumed.delete(key);
-      const current = this.getPod(key);
-      // The pod has a node despite the error, so it stays in the cache.
-      if (current?.spec.nodeName) return;
-      this.removeFromNode(pod);
-      if (!current || current.metadata.uid !== pod.metadata.uid) return;
-      this.queue.retry(key);
-      if (choice.devices) this.runInBackground(this.binding.reservations.unreserve(pod, choice.devices));
-      this.notes.record(key, [explainSchedulingError(current, errorMessage(error))]);
-      return this.reportFailure(current, "SchedulerError", errorMessage(error), NO_NOMINATION);
+      return this.handleBindingError(info, choice, error);
     }
     this.cache.forgetChoice(choice);
     this.recordEvent(
@@ -401,6 +404,28 @@ export class Scheduler implements RunningController {
       "Binding",
       `Successfully assigned ${pod.metadata.namespace}/${pod.metadata.name} to ${node}`,
     );
+  }
+
+  /** Frees the pod's place in the cache, and retries the pod with backoff. */
+  private handleBindingError(
+    { pod, key }: PodInfo,
+    choice: SchedulingChoice,
+    error: unknown,
+  ): Promise<void> | undefined {
+    // The pod may have been deleted, and replaced by a new pod with the same name.
+    if (this.cache.assumed.get(key) !== pod.metadata.uid) return;
+    this.cache.assumed.delete(key);
+
+    const current = this.getPod(key);
+    // The pod has a node despite the error, so it stays in the cache.
+    if (current?.spec.nodeName) return;
+    this.removeFromNode(pod);
+    if (!current || current.metadata.uid !== pod.metadata.uid) return;
+
+    this.queue.retry(key);
+    if (choice.devices) this.runInBackground(this.binding.reservations.unreserve(pod, choice.devices));
+    this.notes.record(key, [explainSchedulingError(current, errorMessage(error))]);
+    return this.reportFailure(current, "SchedulerError", errorMessage(error), NO_NOMINATION);
   }
 
   /** Reports in the pod's status and in an Event why it was not scheduled. Source: handleSchedulingFailure. */

@@ -44,7 +44,8 @@ const freePercent = (wanted: number, allocatable: number): number =>
 function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable }: NodeInfo): number {
   const cpu = allocatable.cpu > 0 ? freePercent(used.cpu + nonZero.cpu, allocatable.cpu) : undefined;
   const memory = allocatable.memory > 0 ? freePercent(used.memory + nonZero.memory, allocatable.memory) : undefined;
-  return cpu === undefined || memory === undefined ? (cpu ?? memory ?? 0) : Math.floor((cpu + memory) / 2);
+  if (cpu !== undefined && memory !== undefined) return Math.floor((cpu + memory) / 2);
+  return cpu ?? memory ?? 0;
 }
 
 /** Scores CPU and memory balance from 50 to 100, where 100 means equal utilization. Source: balancedResourceScore. */
@@ -66,11 +67,10 @@ export function balanceScore({ requests }: PodInfo, { requested, allocatable }: 
   return 50 + Math.trunc((50 + after - before) / 2);
 }
 
-/** Scales scores so that the largest becomes 100. If `reverse` is true, each result is then subtracted from 100. */
-function normalize(raw: number[], reverse = false): number[] {
+/** Scales scores so that the largest becomes 100. */
+function normalize(raw: number[]): number[] {
   const max = Math.max(...raw);
-  if (max <= 0) return raw.map(() => (reverse ? 100 : 0));
-  return raw.map((value) => (reverse ? 100 - Math.floor((value * 100) / max) : Math.floor((value * 100) / max)));
+  return raw.map((value) => (max <= 0 ? 0 : Math.floor((value * 100) / max)));
 }
 
 const countUntoleratedTaints = ({ pod }: PodInfo, { taints }: NodeInfo): number =>
@@ -80,11 +80,10 @@ const SCORE_PLUGINS: readonly ScorePlugin[] = [
   {
     name: "TaintToleration",
     weight: 3,
-    score: ({ info, nodes }) =>
-      normalize(
-        nodes.map((node) => countUntoleratedTaints(info, node)),
-        true,
-      ),
+    score({ info, nodes }) {
+      const penalties = normalize(nodes.map((node) => countUntoleratedTaints(info, node)));
+      return penalties.map((penalty) => 100 - penalty);
+    },
   },
   {
     name: "NodeAffinity",
@@ -137,21 +136,18 @@ function totalScores(input: ScoreInput): number[] {
   return totals;
 }
 
+const winsTie = (node: NodeInfo, other: NodeInfo): boolean =>
+  node.podCount === other.podCount ? node.name < other.name : node.podCount < other.podCount;
+
 /** The node with the highest score. `nodes` must not be empty. */
 export function chooseNode(input: ScoreInput): NodeInfo {
   const { nodes } = input;
   if (nodes.length === 1) return nodes[0];
   const totals = totalScores(input);
-  let best = nodes[0];
-  let bestScore = Number.NEGATIVE_INFINITY;
-  nodes.forEach((node, i) => {
-    const score = totals[i];
-    // Positive if this node wins: by a higher score, then by fewer pods, then by name.
-    const advantage = score - bestScore || best.podCount - node.podCount || (node.name < best.name ? 1 : -1);
-    if (advantage > 0 || bestScore === Number.NEGATIVE_INFINITY) {
-      best = node;
-      bestScore = score;
-    }
-  });
-  return best;
+  let best = 0;
+  for (let i = 1; i < nodes.length; i++) {
+    if (totals[i] < totals[best]) continue;
+    if (totals[i] > totals[best] || winsTie(nodes[i], nodes[best])) best = i;
+  }
+  return nodes[best];
 }

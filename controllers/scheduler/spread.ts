@@ -16,17 +16,24 @@ export interface SpreadConstraint extends PodMatcher {
   readonly empty: boolean;
 }
 
+/**
+ * Builds a selector for pods that have this pod's values for `keys`. Returns undefined if the pod has none of the keys.
+ */
+function selectorForLabelKeys(pod: Pod, keys: readonly string[]): Selector | undefined {
+  const labels = pod.metadata.labels ?? {};
+  const sharedLabels: Record<string, string> = {};
+  for (const key of keys) {
+    if (Object.hasOwn(labels, key)) sharedLabels[key] = labels[key];
+  }
+  return Object.keys(sharedLabels).length > 0 ? selectorFromSet(sharedLabels) : undefined;
+}
+
 export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleAnyway"): SpreadConstraint[] {
   return (pod.spec.topologySpreadConstraints ?? [])
     .filter((constraint) => constraint.whenUnsatisfiable === action)
     .map((constraint) => {
       const selector: Selector = labelSelectorAsSelector(constraint.labelSelector);
-      const sharedLabels: Record<string, string> = {};
-      for (const key of constraint.matchLabelKeys ?? []) {
-        const labels = pod.metadata.labels ?? {};
-        if (Object.hasOwn(labels, key)) sharedLabels[key] = labels[key];
-      }
-      const labelKeySelector = Object.keys(sharedLabels).length ? selectorFromSet(sharedLabels) : undefined;
+      const labelKeySelector = selectorForLabelKeys(pod, constraint.matchLabelKeys ?? []);
       return {
         maxSkew: constraint.maxSkew,
         topologyKey: constraint.topologyKey,
@@ -44,10 +51,11 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
  * Whether the node is included when the constraint's pods are counted, according to its nodeAffinityPolicy and
  * nodeTaintsPolicy. Source: matchNodeInclusionPolicies.
  */
-export const isIncluded = (constraint: SpreadConstraint, pod: Pod, node: NodeInfo): boolean =>
-  (!constraint.honorAffinity || matchesNodeAffinity(pod, node)) &&
-  (!constraint.honorTaints ||
-    untoleratedTaint(pod.spec.tolerations, node.node?.spec.taints, ["NoSchedule", "NoExecute"]) === undefined);
+export function isIncluded(constraint: SpreadConstraint, pod: Pod, node: NodeInfo): boolean {
+  if (constraint.honorAffinity && !matchesNodeAffinity(pod, node)) return false;
+  if (!constraint.honorTaints) return true;
+  return untoleratedTaint(pod.spec.tolerations, node.node?.spec.taints, ["NoSchedule", "NoExecute"]) === undefined;
+}
 
 const NO_PODS: PodsByNode = new Map();
 /** The pods that the constraint selects, by node. */
@@ -69,16 +77,18 @@ export interface SpreadState {
 export function spreadState(pod: Pod, cluster: ClusterInfo): SpreadState | undefined {
   const constraints = spreadConstraints(pod, "DoNotSchedule");
   if (constraints.length === 0) return undefined;
-  const domains = constraints.map(() => new Map<string, number>());
-  const selected = constraints.map((constraint) => selectedPods(constraint, pod, cluster));
-  for (const node of cluster.nodes) {
-    if (!hasTopology(constraints, node)) continue;
-    constraints.forEach((constraint, i) => {
-      if (!isIncluded(constraint, pod, node)) return;
-      const value = node.labels[constraint.topologyKey];
-      domains[i].set(value, (domains[i].get(value) ?? 0) + (selected[i].get(node) ?? 0));
-    });
-  }
+
+  const nodes = cluster.nodes.filter((node) => hasTopology(constraints, node));
+  const domains = constraints.map((constraint) => {
+    const countByNode = selectedPods(constraint, pod, cluster);
+    const countByDomain = new Map<string, number>();
+    for (const node of nodes) {
+      if (!isIncluded(constraint, pod, node)) continue;
+      const domain = node.labels[constraint.topologyKey];
+      countByDomain.set(domain, (countByDomain.get(domain) ?? 0) + (countByNode.get(node) ?? 0));
+    }
+    return countByDomain;
+  });
   return { constraints, domains };
 }
 
@@ -92,7 +102,8 @@ export function checkSpread(state: SpreadState, pod: Pod, node: NodeInfo): Sprea
     // If there are fewer topology domains than `minDomains`, the missing domains count as having 0 pods.
     const minCount = domains.size < constraint.minDomains ? 0 : Math.min(...domains.values());
     const incomingCount = constraint.matches(pod.metadata.labels ?? {}) ? 1 : 0;
-    if ((domains.get(value) ?? 0) + incomingCount - minCount > constraint.maxSkew) return "skew";
+    const skew = (domains.get(value) ?? 0) + incomingCount - minCount;
+    if (skew > constraint.maxSkew) return "skew";
   }
   return "fits";
 }

@@ -57,6 +57,7 @@ export class SchedulerCache {
   private readonly claims: Informer<PersistentVolumeClaim>;
   private readonly volumes: Informer<PersistentVolume>;
   private readonly classes: Informer<StorageClass>;
+  /** The volumes that were chosen for claims, by name. Each is a copy with its `claimRef` already set. */
   private readonly assumedVolumes = new Map<string, PersistentVolume>();
   /** The node chosen for each claim that still needs a new volume, by claim key. */
   private readonly assumedNodeByClaim = new Map<string, string>();
@@ -78,10 +79,12 @@ export class SchedulerCache {
       const ref = volume.spec.claimRef;
       return [volumeIndexKey(volumeClass(volume), ref && `${ref.namespace}/${ref.name}`)];
     });
+
     this.context = {
       features,
       cluster: this.cluster,
       nominations: this.nominations,
+      // Merges the selectors of all Services that select the pod.
       serviceSelector: (pod) => selectorFromSet(Object.assign({}, ...servicesOf(pod).map(({ spec }) => spec.selector))),
       budgets: () => budgets.list(),
       devices: this.devices,
@@ -90,10 +93,7 @@ export class SchedulerCache {
         claim: (namespace, name) => this.withAssumedNode(this.claims.get(namespace, name)),
         volume: (name) => this.assumedVolumes.get(name) ?? this.volumes.get("", name),
         storageClass: (name) => this.classes.get("", name),
-        volumesFor: (claim) =>
-          [volumeIndexKey(claimClass(claim), keyOf(claim)), volumeIndexKey(claimClass(claim))]
-            .flatMap((indexKey) => this.volumes.byIndex(VOLUMES_BY_USE, indexKey))
-            .map((volume) => this.assumedVolumes.get(volume.metadata.name ?? "") ?? volume),
+        volumesFor: (claim) => this.candidateVolumes(claim),
         claimInUse: (key) => this.cluster.claimInUse(key),
         ...csiListers(informers),
       },
@@ -105,7 +105,6 @@ export class SchedulerCache {
    * whenever a claim or its volume changes.
    */
   watch(onChange: ClusterChangeListener, onClaimChange: (key: string) => void): (() => void)[] {
-    const classes = changeHandlers("Class", onChange);
     const onVolume = (current: PersistentVolume | undefined, old?: PersistentVolume): void => {
       const ref = (current ?? old)?.spec.claimRef;
       if (ref?.name) onClaimChange(`${ref.namespace}/${ref.name}`);
@@ -130,7 +129,7 @@ export class SchedulerCache {
           onChange("Node", undefined, node);
         },
       }),
-      this.classes.handle(classes),
+      this.classes.handle(changeHandlers("Class", onChange)),
       this.volumes.handle(
         { add: (volume) => onVolume(volume), update: onVolume, delete: (volume) => onVolume(undefined, volume) },
         CHANGES_ONLY,
@@ -145,14 +144,19 @@ export class SchedulerCache {
     ];
   }
 
+  /** Lists the volumes of the claim's storage class: first those reserved for the claim, then the unclaimed ones. */
+  private candidateVolumes(claim: PersistentVolumeClaim): PersistentVolume[] {
+    const storageClass = claimClass(claim);
+    const reserved = this.volumes.byIndex(VOLUMES_BY_USE, volumeIndexKey(storageClass, keyOf(claim)));
+    const unclaimed = this.volumes.byIndex(VOLUMES_BY_USE, volumeIndexKey(storageClass));
+    return [...reserved, ...unclaimed].map((volume) => this.assumedVolumes.get(volume.metadata.name ?? "") ?? volume);
+  }
+
   private withAssumedNode(claim: PersistentVolumeClaim | undefined): PersistentVolumeClaim | undefined {
     const node = claim && this.assumedNodeByClaim.get(keyOf(claim));
-    return claim && node
-      ? {
-          ...claim,
-          metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, [SELECTED_NODE]: node } },
-        }
-      : claim;
+    if (!node) return claim;
+    const annotations = { ...claim.metadata.annotations, [SELECTED_NODE]: node };
+    return { ...claim, metadata: { ...claim.metadata, annotations } };
   }
 
   /**

@@ -36,8 +36,8 @@ export const serviceAccountController: Controller = {
       },
     });
     const enqueue = (namespace: Namespace): void => {
-      if (isActive(namespace) && !accounts.get(namespace.metadata.name ?? "", DEFAULT_ACCOUNT))
-        queue.add(namespace.metadata.name ?? "");
+      const { name = "" } = namespace.metadata;
+      if (isActive(namespace) && !accounts.get(name, DEFAULT_ACCOUNT)) queue.add(name);
     };
     const cleanups = [
       namespaces.handle({ add: enqueue, update: enqueue }),
@@ -70,45 +70,40 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
       const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
       const configMaps = ctx.informers.informer(CONFIG_MAPS);
       const wanted = rootCAConfigMap(options.caCert);
-      const queue = createWorkQueue(ctx, {
-        name: "root-ca-cert-publisher",
-        workers: 5,
-        reconcile: async (namespace) => {
-          const current = configMaps.get(namespace, ROOT_CA_NAME);
-          if (current && rootCAIsCorrect(current, options.caCert)) return;
-          if (!current) {
-            if (!isActive(namespaces.get("", namespace))) return;
-            await client
-              .create(namespace, { ...wanted, metadata: { ...wanted.metadata, namespace } })
-              .catch(ignorePermanentErrors);
-            return;
-          }
-          const withRootCa = (latest: ConfigMap): ConfigMap | undefined => {
-            if (rootCAIsCorrect(latest, options.caCert)) return undefined;
-            return {
-              ...latest,
-              data: wanted.data,
-              metadata: {
-                ...latest.metadata,
-                annotations: { ...latest.metadata.annotations, ...wanted.metadata.annotations },
-              },
-            };
-          };
+
+      /** Returns the repaired ConfigMap, or undefined if it is already correct. */
+      const withRootCa = (latest: ConfigMap): ConfigMap | undefined => {
+        if (rootCAIsCorrect(latest, options.caCert)) return undefined;
+        const annotations = { ...latest.metadata.annotations, ...wanted.metadata.annotations };
+        return { ...latest, data: wanted.data, metadata: { ...latest.metadata, annotations } };
+      };
+
+      const reconcile = async (namespace: string): Promise<void> => {
+        const current = configMaps.get(namespace, ROOT_CA_NAME);
+        if (current && rootCAIsCorrect(current, options.caCert)) return;
+        if (current) {
           await client.modify(namespace, ROOT_CA_NAME, withRootCa).catch(ignorePermanentErrors);
-        },
-      });
+        } else if (isActive(namespaces.get("", namespace))) {
+          const configMap = { ...wanted, metadata: { ...wanted.metadata, namespace } };
+          await client.create(namespace, configMap).catch(ignorePermanentErrors);
+        }
+      };
+      const queue = createWorkQueue(ctx, { name: "root-ca-cert-publisher", workers: 5, reconcile });
+
       const enqueue = (namespace: Namespace): void => {
-        if (isActive(namespace) && !configMaps.get(namespace.metadata.name ?? "", ROOT_CA_NAME))
-          queue.add(namespace.metadata.name ?? "");
+        const { name = "" } = namespace.metadata;
+        if (isActive(namespace) && !configMaps.get(name, ROOT_CA_NAME)) queue.add(name);
       };
       const onConfigMapChange = (map: ApiObject): void => {
         if (map.metadata.name === ROOT_CA_NAME) queue.add(map.metadata.namespace ?? "");
       };
+      const watchedNames = [ROOT_CA_NAME];
       return stoppable(
         namespaces.handle({ add: enqueue, update: enqueue }),
-        configMaps.handle({ add: onConfigMapChange, update: onConfigMapChange, delete: onConfigMapChange }, [
-          ROOT_CA_NAME,
-        ]),
+        configMaps.handle(
+          { add: onConfigMapChange, update: onConfigMapChange, delete: onConfigMapChange },
+          watchedNames,
+        ),
         queue.stop,
       );
     },

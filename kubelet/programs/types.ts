@@ -21,7 +21,7 @@ export interface PodEnvironment {
   pod(): Pod;
   /** Looks up a ConfigMap or Secret in the pod's namespace. */
   readonly object: Lookup;
-  /** Looks up the version of an object that the pod's volumes expose, which may be outdated. */
+  /** Like `configObject`, but returns the version that the pod's volumes expose, which may be outdated. */
   readonly mounted: Lookup;
   /** Lists all Services. The same array is returned until a Service changes. */
   services(): readonly StoredService[];
@@ -32,6 +32,7 @@ export interface PodEnvironment {
   readonly deviceClaim: ClaimLookup;
   /** The address and the domain of the cluster's DNS. */
   readonly dns: { readonly address: string; readonly domain: string };
+  /** Locates the folders on the host that hold the contents of volumes. */
   readonly folders: Pick<Folders, "path" | "hostPath" | "ofVolume" | "ofInlineVolume" | "read" | "contains">;
   /** Returns a service account token for the pod, cached until it needs renewal, or undefined if none can be issued. */
   token?(audience: string | undefined, seconds: number): string | undefined;
@@ -54,8 +55,10 @@ export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
 
 /** One run of a container; each restart begins a new one. */
 export interface ContainerAttempt {
+  /** The UID of the pod. */
   readonly uid: string;
   readonly container: string;
+  /** The container's restart count during this run. */
   readonly restarts: number;
 }
 
@@ -96,7 +99,7 @@ export interface ProgramOptions extends SimulationOptions {
   standInFor?(pod: Pod, container: Container): StandIn | undefined;
 }
 
-/** Access to containers for clients. */
+/** Lets code outside the kubelet's sync loop, such as exec and logs, reach running containers. */
 export interface ContainerAccess {
   /**
    * Returns a running container, after starting its program if that was deferred. Resolves to undefined if the

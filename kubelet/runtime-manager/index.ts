@@ -22,13 +22,18 @@ import { validateSeccompProfile } from "./seccomp.js";
 
 export interface RuntimeManagerOptions {
   readonly network: Pick<AddressAllocator, "allocate" | "nodeIP" | "release">;
-  /** Needed to run programs in containers. */
+  /**
+   * What is needed to run programs in containers. `place` has the cluster's DNS settings, folders and tokens. If
+   * absent, no programs run.
+   */
   readonly inside?: ProgramOptions & { readonly place: KubeletEnvironment };
+  /** Returns the rules that predict how containers behave on a node, such as when they exit. */
   behaviourOn(node: string): Behaviour;
   /** Returns a lookup for the ConfigMaps and Secrets in a namespace. */
   lookup(namespace: string): Lookup;
   /** The history used to delay ConfigMap and Secret updates in volumes. If undefined, volumes update immediately. */
   readonly history?: ConfigHistory | undefined;
+  /** Provides the trust bundles and pod certificates of projected volumes. */
   readonly certificates?: CertificateProjections | undefined;
   /** Called for each pod that the kubelet sees for the first time, including after a restart. */
   onRecovered(pod: Pod, runtime: PodRuntime): void;
@@ -59,6 +64,20 @@ export interface RuntimeManager extends RunningController {
   forget(pod: Pod): void;
 }
 
+/** Restarts the programs of running containers after a restart of mockube. */
+function resumePrograms(pod: Pod, runtime: PodRuntime, behaviour: Behaviour, { start }: Runner): void {
+  for (const container of allContainers(runtime)) {
+    if (container.state.kind !== "running") continue;
+    const prediction = behaviour.predict(pod, container.spec, container.role);
+    // A prediction is already set here only if an older mockube version started the container (see recover.ts). Such
+    // a container must keep running, so do not start its program if that would exit at once.
+    const mustKeepRunning = container.prediction !== undefined;
+    if (mustKeepRunning && prediction.run?.seconds === 0) continue;
+    container.prediction = mustKeepRunning ? { ...prediction, run: FOREVER } : prediction;
+    start(pod, runtime, container);
+  }
+}
+
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
   const { network, inside: programs, lookup, onChange, recordEvents } = options;
   const helper = createRuntimeHelper(ctx, options, programs?.place);
@@ -78,20 +97,6 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       recordEvents,
     });
 
-  /** Restarts the programs of running containers after a restart of mockube. */
-  const resume = (pod: Pod, runtime: PodRuntime, { start }: Runner): void => {
-    const behaviour = options.behaviourOn(runtime.node);
-    for (const container of allContainers(runtime)) {
-      if (container.state.kind !== "running") continue;
-      const prediction = behaviour.predict(pod, container.spec, container.role);
-      // A prediction is already set here only if an older mockube version started the container (see recover.ts). Such
-      // a container must keep running, so do not start its program if that would exit at once.
-      if (container.prediction && prediction.run?.seconds === 0) continue;
-      container.prediction = container.prediction ? { ...prediction, run: FOREVER } : prediction;
-      start(pod, runtime, container);
-    }
-  };
-
   return {
     runner,
     getOrCreate(pod) {
@@ -101,7 +106,7 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
       const runtime = recoverRuntime(pod, ctx.clock.now());
       options.onRecovered(pod, runtime);
       runtimes.set(uid, runtime);
-      if (runner) resume(pod, runtime, runner);
+      if (runner) resumePrograms(pod, runtime, options.behaviourOn(runtime.node), runner);
       return runtime;
     },
     find,
@@ -109,13 +114,12 @@ export function createRuntimeManager(ctx: ControllerContext, options: RuntimeMan
     checkEnvironment: (pod, container) =>
       validateEnvironment(pod, container.spec, lookup(pod.metadata.namespace ?? "")) ??
       helper.validateStart(pod, container),
-    checkCreation: (pod, container) =>
-      programs &&
-      validateSeccompProfile(
-        pod,
-        container.spec,
-        (path) => programs.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined,
-      ),
+    checkCreation(pod, container) {
+      if (!programs) return undefined;
+      const existsOnNode = (path: string): boolean =>
+        programs.place.folders.onNode(pod.spec.nodeName ?? "", path) !== undefined;
+      return validateSeccompProfile(pod, container.spec, existsOnNode);
+    },
     checkMounts: (pod, container) => programs && helper.validateMounts(pod, container, programs.containers),
     checkDiskUsage: (pod, runtime) => programs && findStorageExcess(pod, runtime, programs),
     allocateAddress: ({ metadata: { uid = "" }, spec: { nodeName = "", hostNetwork } }) =>

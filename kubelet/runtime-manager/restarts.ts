@@ -12,6 +12,7 @@ import type { ContainerRuntime } from "./runtime.js";
  * the longest wait.
  */
 const BACKOFF_RESET_MS = 600_000;
+const INITIAL_BACKOFF_SECONDS = 10;
 const MAX_BACKOFF_SECONDS = 300;
 
 export function findContainersToRestart({ pod, runtime }: PodView): ContainerRuntime[] {
@@ -34,15 +35,12 @@ export const hasInitFailed = (view: PodView): boolean => {
   const failedInitContainers = view.runtime.containers.filter(
     (container) => container.role === "init" && container.state.kind === "terminated" && container.state.exitCode !== 0,
   );
-  return (
-    failedInitContainers.length > 0 &&
-    failedInitContainers.some((container) => !findContainersToRestart(view).includes(container))
-  );
+  return failedInitContainers.some((container) => !findContainersToRestart(view).includes(container));
 };
 
 /**
- * The delay before a container's first restart. A real kubelet notices an exit only at its next check (PLEG), which
- * runs once a second.
+ * The delay before a container's first restart, in milliseconds for each simulation speed ("pace"). A real kubelet
+ * notices an exit only at the next check of its pod lifecycle event generator (PLEG), which runs once a second.
  */
 const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
 
@@ -50,8 +48,11 @@ const PLEG_DELAY: PacedDuration = { brisk: 400, real: 1000 };
  * Returns the restart backoff in milliseconds. The first restart is immediate. Later delays start at 10 s and double up
  * to 5 min.
  */
-const backOffMs = ({ crashes = 1 }: ContainerRuntime): number =>
-  crashes === 1 ? 0 : 1000 * Math.min(10 * 2 ** (crashes - 2), MAX_BACKOFF_SECONDS);
+function backOffMs({ crashes = 1 }: ContainerRuntime): number {
+  if (crashes === 1) return 0;
+  const doublings = crashes - 2;
+  return 1000 * Math.min(INITIAL_BACKOFF_SECONDS * 2 ** doublings, MAX_BACKOFF_SECONDS);
+}
 
 const podName = ({ pod: { metadata }, runtime }: PodView): string =>
   `${metadata.name}_${metadata.namespace}(${runtime.uid})`;
@@ -61,10 +62,14 @@ export function scheduleRestart(view: PodView, container: ContainerRuntime): Pod
   container.ready = false;
   if (container.restartedAt !== undefined && view.now - container.restartedAt > BACKOFF_RESET_MS) container.crashes = 0;
   container.crashes = (container.crashes ?? 0) + 1;
-  // If the kubelet stopped the container, it restarts it in the same sync, without the PLEG delay.
-  const firstRestartDelayMs = container.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace);
-  container.retryAt = view.now + (backOffMs(container) || firstRestartDelayMs);
-  return container.crashes === 1 ? [] : [restartBackOffEvent(container, podName(view))];
+
+  if (container.crashes === 1) {
+    // A container that the kubelet stopped itself is restarted in the same sync, without the PLEG delay.
+    container.retryAt = view.now + (container.forceRestart ? 0 : atPace(PLEG_DELAY, view.pace));
+    return [];
+  }
+  container.retryAt = view.now + backOffMs(container);
+  return [restartBackOffEvent(container, podName(view))];
 }
 
 /**

@@ -12,6 +12,8 @@ import { allContainers, type ContainerRuntime, stopContainer } from "./runtime.j
 import { currentInit, earliest } from "./start-order.js";
 import { endContainer, gracePeriodMs, stoppedAt } from "./stopping.js";
 
+const NEVER = Number.POSITIVE_INFINITY;
+
 /** Returns the delay until the first success of a probe that always passes. */
 const probeDelay = (container: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
   const probeSpec = container.spec[probe];
@@ -28,12 +30,11 @@ function endsBeforeProbe(view: PodView, container: ContainerRuntime, type: "star
   const probe = container.spec[type];
   if (!probe) return false;
   const run = view.behaviour.run(view.pod, container);
-  // an annotation can keep a container running after its program has ended
-  const hasEnded =
-    container.program?.hasExited === true &&
-    run === container.prediction?.run &&
-    !container.prediction?.outlivesProgram;
-  return hasEnded || (run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0));
+  // An annotation can override the predicted run, and keep a container running after its program has ended.
+  const isOverridden = run !== container.prediction?.run;
+  const endsWithProgram = !isOverridden && !container.prediction?.outlivesProgram;
+  if (container.program?.hasExited && endsWithProgram) return true;
+  return run !== undefined && run.seconds <= (probe.initialDelaySeconds ?? 0);
 }
 
 /**
@@ -48,7 +49,10 @@ const isStarting = (view: PodView, container: ContainerRuntime): boolean =>
   !isProbed(view, container, "startup") &&
   !endsBeforeProbe(view, container, "startupProbe");
 
-/** Predicts when a running container exits, in milliseconds. Returns Infinity for never, and undefined if unknown. */
+/**
+ * Predicts how a running container exits. `at` is in milliseconds, or `NEVER`. Returns undefined if the exit is
+ * unknown.
+ */
 function predictedExit(
   { pod, behaviour }: PodView,
   container: ContainerRuntime,
@@ -57,32 +61,26 @@ function predictedExit(
   // The prediction is lost when the kubelet restarts.
   container.prediction ??= behaviour.predict(pod, container.spec, container.role);
   const run = behaviour.run(pod, container);
-  return (
-    run && {
-      at: Date.parse(container.state.startedAt) + Math.round(run.seconds * 1000),
-      exitCode: run.exitCode,
-      reason: run.reason,
-    }
-  );
+  if (!run) return undefined;
+  const at = Date.parse(container.state.startedAt) + Math.round(run.seconds * 1000);
+  return { at, exitCode: run.exitCode, reason: run.reason };
 }
 
 /**
- * Returns the time at which to mark a container as ready, in milliseconds. Returns Infinity if it is already ready,
+ * Returns the time at which to mark a container as ready, in milliseconds. Returns `NEVER` if it is already ready,
  * will never be ready, or has a readiness probe that mockube really runs.
  */
 function readyAt(view: PodView, container: ContainerRuntime): number {
-  if (
-    container.role === "init" ||
-    container.state.kind !== "running" ||
-    !container.started ||
-    container.ready ||
-    isProbed(view, container, "readiness")
-  )
-    return Number.POSITIVE_INFINITY;
-  if (endsBeforeProbe(view, container, "readinessProbe")) return Number.POSITIVE_INFINITY;
+  if (container.role === "init" || container.state.kind !== "running") return NEVER;
+  if (!container.started || container.ready) return NEVER;
+  if (isProbed(view, container, "readiness") || endsBeforeProbe(view, container, "readinessProbe")) return NEVER;
   const { pod, behaviour } = view;
   return Date.parse(container.state.startedAt) + (behaviour.readyAfter?.(pod, container.spec) ?? 0) * 1000;
 }
+
+const nextReadyAt = (view: PodView): number =>
+  earliest(view.runtime.containers, (container) => readyAt(view, container));
+
 const nextExitAt = (view: PodView): number =>
   earliest(allContainers(view.runtime), (container) => predictedExit(view, container)?.at);
 
@@ -94,8 +92,19 @@ const hasProgramExited = (view: PodView, exitAt: number): boolean =>
   allContainers(view.runtime).some(
     (container) => container.program?.hasExited && predictedExit(view, container)?.at === exitAt,
   );
-const nextReadyAt = (view: PodView): number =>
-  earliest(view.runtime.containers, (container) => readyAt(view, container));
+
+/**
+ * Whether the next exit will repeat forever. It will if the restart policy is Always, and the containers that exit next
+ * do so on their own, not because of an annotation.
+ */
+function nextExitRepeatsForever(view: PodView): boolean {
+  const { pod, runtime, behaviour } = view;
+  const exitAt = nextExitAt(view);
+  if ((pod.spec?.restartPolicy ?? "Always") !== "Always") return false;
+  return allContainers(runtime)
+    .filter((container) => predictedExit(view, container)?.at === exitAt)
+    .every((container) => behaviour.run(pod, container) === container.prediction?.run);
+}
 
 /** The pod lifecycle stages that apply while containers run, such as passing a probe, becoming ready and exiting. */
 export const RUNNING: readonly PodStage[] = [
@@ -128,18 +137,22 @@ export const RUNNING: readonly PodStage[] = [
     },
   },
   {
+    // A single container is being stopped, while the rest of its pod keeps running.
     name: "told to stop alone",
     yields: true,
     match: (view) => view.runtime.containers.some((container) => stoppedAt(view, container) !== undefined),
     duration: () => NO_DELAY,
     notBefore: (view) => earliest(view.runtime.containers, (container) => stoppedAt(view, container)),
     apply: (view) => {
-      for (const container of view.runtime.containers)
-        if ((stoppedAt(view, container) ?? Number.POSITIVE_INFINITY) <= view.now) endContainer(view, container);
+      for (const container of view.runtime.containers) {
+        const stopTime = stoppedAt(view, container) ?? NEVER;
+        if (stopTime <= view.now) endContainer(view, container);
+      }
       return [];
     },
   },
   {
+    // An init container whose exit cannot be predicted succeeds after a short time.
     name: "init container done",
     match: (view) => {
       const init = currentInit(view.runtime);
@@ -156,7 +169,7 @@ export const RUNNING: readonly PodStage[] = [
     yields: true,
     match: (view) => {
       const next = nextReadyAt(view);
-      return next < Number.POSITIVE_INFINITY && next <= nextExitAt(view);
+      return next < NEVER && next <= nextExitAt(view);
     },
     duration: (view) => {
       const next = nextReadyAt(view);
@@ -175,23 +188,11 @@ export const RUNNING: readonly PodStage[] = [
   {
     name: "ended",
     yields: true,
-    match: (view) => nextExitAt(view) < Number.POSITIVE_INFINITY,
+    match: (view) => nextExitAt(view) < NEVER,
     duration: (view) => (hasProgramExited(view, nextExitAt(view)) ? NO_DELAY : { brisk: 1000, real: 2500 }),
     notBefore: nextExitAt,
-    isRoutine: (view) => {
-      const next = nextExitAt(view);
-      const restartsAlways = (view.pod.spec?.restartPolicy ?? "Always") === "Always";
-      // `settle()` must not wait for exits that repeat forever. They do if the restart policy is Always, and the
-      // containers that exit next do so on their own, not because of an annotation.
-      return (
-        restartsAlways &&
-        allContainers(view.runtime).every(
-          (container) =>
-            predictedExit(view, container)?.at !== next ||
-            view.behaviour.run(view.pod, container) === container.prediction?.run,
-        )
-      );
-    },
+    // `settle()` must not wait for exits that repeat forever.
+    isRoutine: nextExitRepeatsForever,
     apply: (view) => {
       const { runtime } = view;
       for (const container of allContainers(runtime)) {

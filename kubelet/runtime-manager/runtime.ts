@@ -60,6 +60,7 @@ export interface ContainerRuntime {
   /** How the container's previous run ended. */
   last?: ContainerExit;
   restarts: number;
+  /** Whether startup is complete, including the postStart hook and the startup probe. */
   started: boolean;
   ready: boolean;
   /** Set when the runtime has created the container. */
@@ -93,6 +94,7 @@ export interface ContainerRuntime {
     readonly failures: number;
     readonly retryAt: number;
     readonly message: string;
+    /** The image that could not be pulled. */
     readonly needed: NeededImage;
   };
 }
@@ -113,6 +115,7 @@ export interface PodRuntime {
   sandbox?: { readonly ip: string; running: boolean };
   /** The pod's address, which stays in the status when the sandbox is gone. */
   ip?: string;
+  /** The init containers and sidecars, followed by the main containers. */
   readonly containers: ContainerRuntime[];
   /** Ephemeral containers start once, and do not affect the pod's phase. */
   readonly ephemeral: ContainerRuntime[];
@@ -250,6 +253,7 @@ export function stopContainer(
     finishedAt: at,
     containerID: container.id ?? "",
   };
+  // An init container counts as ready once it has succeeded.
   container.ready = container.role === "init" && exitCode === 0;
   container.started = false;
 }

@@ -26,6 +26,11 @@ export const containersToSignal = ({ runtime }: PodView): ContainerRuntime[] =>
 /** The time that the containers of a pod have to stop, in milliseconds. */
 export const gracePeriodMs = ({ spec }: Pod): number => milliseconds(spec.terminationGracePeriodSeconds ?? 30);
 
+const deletionGracePeriodMs = ({ metadata }: Pod): number => Number(metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+
+/** The usual time from SIGTERM to a container's exit. */
+const SHUTDOWN_MS = { brisk: 300, real: 1500 };
+
 /** Ends a running container as SIGTERM does. */
 export const endContainer = (
   { pod, behaviour, now }: Pick<PodView, "pod" | "behaviour" | "now">,
@@ -44,7 +49,9 @@ export function endPod(view: PodView): void {
 /** How long a container's preStop hook takes, in milliseconds. */
 function preStopHookMs({ spec: { lifecycle } }: ContainerRuntime): number {
   const { exec, sleep } = lifecycle?.preStop ?? {};
-  return sleep ? milliseconds(sleep.seconds ?? 0) : 1000 * (exec ? readCommand([...(exec.command ?? [])]).seconds : 0);
+  if (sleep) return milliseconds(sleep.seconds ?? 0);
+  if (exec) return 1000 * readCommand([...(exec.command ?? [])]).seconds;
+  return 0;
 }
 
 /**
@@ -67,24 +74,21 @@ export function stopMs(
   if (container.state.kind !== "running") return 0;
   const exitCode = view.behaviour.stopCode(view.pod, container);
   const stopping = container.program?.stopping;
+  // SIGTERM follows the preStop hook. Until a stopping program gets SIGTERM, assume that its hook takes the whole grace
+  // period.
   const untilSigtermMs = stopping ? (stopping.termMs ?? graceMs) : Math.min(graceMs, preStopHookMs(container));
   const untilSigkillMs = Math.max(graceMs, untilSigtermMs + MIN_GRACE_MS);
-  if (
-    exitCode === undefined ||
-    stopping?.isBusy ||
-    (pace === "real" && container.prediction?.ignoresSigterm && exitCode === KILLED)
-  )
-    return untilSigkillMs;
-  return Math.min(untilSigkillMs, untilSigtermMs + shutdownMs);
+
+  const ignoresSigterm = pace === "real" && container.prediction?.ignoresSigterm && exitCode === KILLED;
+  const needsSigkill = exitCode === undefined || stopping?.isBusy || ignoresSigterm;
+  return needsSigkill ? untilSigkillMs : Math.min(untilSigkillMs, untilSigtermMs + shutdownMs);
 }
 
 /** The time (ms) at which a container that is being stopped individually will have exited. */
 export function stoppedAt(view: PodView, container: ContainerRuntime): number | undefined {
   const stopping = container.state.kind === "running" ? container.program?.stopping : undefined;
-  return (
-    stopping &&
-    stopping.since + stopMs(view, container, stopping.graceMs, view.pace, atPace({ brisk: 300, real: 1500 }, view.pace))
-  );
+  if (!stopping) return undefined;
+  return stopping.since + stopMs(view, container, stopping.graceMs, view.pace, atPace(SHUTDOWN_MS, view.pace));
 }
 
 /**
@@ -94,7 +98,7 @@ export function stoppedAt(view: PodView, container: ContainerRuntime): number | 
 const STOP_ALIGNMENT_MS = 100;
 
 const podStopDuration = (view: PodView): PacedDuration => {
-  const graceMs = Number(view.pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000;
+  const graceMs = deletionGracePeriodMs(view.pod);
   const slowestStopMs = (pace: Pace, shutdownMs: number): number =>
     allContainers(view.runtime).reduce(
       (max, container) => Math.max(max, stopMs(view, container, graceMs, pace, shutdownMs)),
@@ -102,8 +106,8 @@ const podStopDuration = (view: PodView): PacedDuration => {
     );
   return {
     instant: slowestStopMs("instant", view.shortestStopMs),
-    brisk: slowestStopMs("brisk", 300),
-    real: slowestStopMs("real", 1500),
+    brisk: slowestStopMs("brisk", SHUTDOWN_MS.brisk),
+    real: slowestStopMs("real", SHUTDOWN_MS.real),
   };
 };
 
@@ -116,7 +120,7 @@ export const STOPPING: readonly PodStage[] = [
     apply: ({ runtime, runner, pod }) => {
       runtime.killed = true;
       const running = inStopOrder(runtime);
-      runner?.stop(runtime, running, Number(pod.metadata.deletionGracePeriodSeconds ?? 0) * 1000);
+      runner?.stop(runtime, running, deletionGracePeriodMs(pod));
       return running.map((container) => killingEvent(container));
     },
     silent: true,

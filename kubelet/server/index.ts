@@ -30,12 +30,10 @@ const CHECKS = ["ping", "log", "syncloop"];
 
 /** Source: apiserver pkg/server/healthz. */
 function health(check: string | undefined, isVerbose: boolean): KubeletResponse {
-  if (check !== undefined && !CHECKS.includes(check)) return NOT_FOUND;
-  return text(
-    isVerbose && check === undefined
-      ? `${CHECKS.map((name) => `[+]${name} ok\n`).join("")}healthz check passed\n`
-      : "ok",
-  );
+  if (check !== undefined) return CHECKS.includes(check) ? text("ok") : NOT_FOUND;
+  if (!isVerbose) return text("ok");
+  const results = CHECKS.map((name) => `[+]${name} ok\n`).join("");
+  return text(`${results}healthz check passed\n`);
 }
 
 function logs(host: KubeletHost, path: string): KubeletResponse {
@@ -45,6 +43,7 @@ function logs(host: KubeletHost, path: string): KubeletResponse {
   return "page" in found ? { type: "text/html; charset=utf-8", body: found.page } : { type: TEXT, body: found.file };
 }
 
+/** `rest` holds the path segments after the first one, which selects the handler. */
 type KubeletHandler = (
   host: KubeletHost,
   rest: readonly string[],
@@ -57,9 +56,12 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
     extraParts.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose")),
   pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(encodePods(pods))),
   runningpods: ({ pods }) => json(encodeRunningPods(pods)),
-  // go-restful indents JSON by one space
-  stats: (host, [endpoint]) =>
-    endpoint === "summary" ? json(JSON.stringify(withDisks(buildSummary(host), host), null, 1)) : NOT_FOUND,
+  stats(host, [endpoint]) {
+    if (endpoint !== "summary") return NOT_FOUND;
+    const summary = withDisks(buildSummary(host), host);
+    // The real kubelet uses go-restful, which indents JSON by one space.
+    return json(JSON.stringify(summary, null, 1));
+  },
   configz: (host) => json(JSON.stringify(buildKubeletConfig(host))),
   logs: (host, _rest, _query, path) => logs(host, path.slice("/logs/".length)),
   metrics(host, [endpoint]) {
@@ -85,11 +87,9 @@ export function parsePath({ url = "/" }: IncomingMessage): {
   const queryStart = url.indexOf("?");
   const path = decodeURIComponent(queryStart < 0 ? url : url.slice(0, queryStart));
   const segments = path.split("/").slice(1);
-  return {
-    path,
-    segments: segments.length > 1 && segments.at(-1) === "" ? segments.slice(0, -1) : segments,
-    query: new URLSearchParams(queryStart < 0 ? "" : url.slice(queryStart + 1)),
-  };
+  if (segments.length > 1 && segments.at(-1) === "") segments.pop();
+  const query = new URLSearchParams(queryStart < 0 ? "" : url.slice(queryStart + 1));
+  return { path, segments, query };
 }
 
 async function routeRequest(host: KubeletHost, request: IncomingMessage): Promise<KubeletResponse> {
@@ -103,21 +103,30 @@ async function routeRequest(host: KubeletHost, request: IncomingMessage): Promis
   return route(host, rest, query, path);
 }
 
+/** Resolves once the bytes are written or the connection has closed. */
+function writeChunk(response: ServerResponse, bytes: Uint8Array): Promise<void> {
+  return new Promise((resolve) => {
+    response.once("close", resolve);
+    response.write(bytes, () => {
+      response.off("close", resolve);
+      resolve();
+    });
+  });
+}
+
 async function send(response: ServerResponse, { status = 200, type, body, headers }: KubeletResponse): Promise<void> {
   response.writeHead(status, { "content-type": type, ...headers });
-  if (typeof body === "string") return void response.end(body);
+  if (typeof body === "string") {
+    response.end(body);
+    return;
+  }
+
   response.flushHeaders();
   response.on("close", () => body.end());
   for await (const bytes of body) {
     if (response.destroyed) return;
     // Wait for each write, because the chunks share a buffer.
-    await new Promise<void>((resolve) => {
-      response.once("close", resolve);
-      response.write(bytes, () => {
-        response.off("close", resolve);
-        resolve();
-      });
-    });
+    await writeChunk(response, bytes);
   }
   response.end();
 }

@@ -66,18 +66,25 @@ export function resourceMetrics(host: KubeletHost): string {
   ]);
 }
 
-/** Builds the metric labels that cAdvisor gives to one container of a pod. */
-function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly<Record<string, string>> {
-  const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
-  const id = containerStatus?.containerID?.replace(/^.*:\/\//, "") ?? "";
-  const qosSuffix = status?.qosClass === "Guaranteed" ? "" : `-${(status?.qosClass ?? "BestEffort").toLowerCase()}`;
-  const qosSlice = `kubepods${qosSuffix}`;
+/** Returns a container's cgroup path. Guaranteed pods have no parent cgroup for their QoS class. */
+function cgroupPath({ metadata, status }: Pod, containerId: string): string {
   const uid = (metadata.uid ?? "").replaceAll("-", "_");
+  const podAndContainer = `pod${uid}.slice/cri-containerd-${containerId}.scope`;
+  const qosClass = status?.qosClass ?? "BestEffort";
+  if (qosClass === "Guaranteed") return `/kubepods.slice/kubepods-${podAndContainer}`;
+  const qosSlice = `kubepods-${qosClass.toLowerCase()}`;
+  return `/kubepods.slice/${qosSlice}.slice/${qosSlice}-${podAndContainer}`;
+}
+
+/** Builds the metric labels that cAdvisor gives to one container of a pod. */
+function cadvisorLabels(pod: Pod, name: string): Readonly<Record<string, string>> {
+  const { metadata, spec, status } = pod;
+  const containerStatus = status?.containerStatuses?.find((container) => container.name === name);
+  // Remove the `containerd://` prefix.
+  const id = containerStatus?.containerID?.replace(/^.*:\/\//, "") ?? "";
   const image = containerStatus?.image ?? spec?.containers?.find((container) => container.name === name)?.image ?? "";
-  const parentCgroup = qosSuffix ? `/kubepods.slice/${qosSlice}.slice` : "/kubepods.slice";
   return {
-    // The container's cgroup path.
-    id: `${parentCgroup}/${qosSlice}-pod${uid}.slice/cri-containerd-${id}.scope`,
+    id: cgroupPath(pod, id),
     name: id,
     image,
     pod: metadata.name ?? "",
@@ -86,21 +93,8 @@ function cadvisorLabels({ metadata, spec, status }: Pod, name: string): Readonly
   };
 }
 
-/** Serves `/metrics/cadvisor`. */
-export function cadvisorMetrics(host: KubeletHost): string {
+function cadvisorContainerMetrics(host: KubeletHost): MetricFamily[] {
   const time = host.clock.now();
-  const { nodeInfo, capacity } = host.node.status ?? {};
-  const emptyVersions = { cadvisorRevision: "", cadvisorVersion: "", dockerVersion: "" };
-  const versions = {
-    ...emptyVersions,
-    kernelVersion: nodeInfo?.kernelVersion ?? "",
-    osVersion: nodeInfo?.osImage ?? "",
-  };
-  const machine = {
-    boot_id: nodeInfo?.bootID ?? "",
-    machine_id: nodeInfo?.machineID ?? "",
-    system_uuid: nodeInfo?.systemUUID ?? "",
-  };
   const containers = buildSummary(host).pods.flatMap(({ podRef, containers: containerStats }) => {
     const pod = host.pods.find(({ metadata }) => metadata.uid === podRef.uid) as Pod;
     return containerStats.map((used) => ({ used, labels: cadvisorLabels(pod, used.name) }));
@@ -112,12 +106,8 @@ export function cadvisorMetrics(host: KubeletHost): string {
       help,
       containers.map((sample) => ({ labels: sample.labels, value: value(sample), time })),
     );
-  return formatMetrics([
-    gauge(
-      "cadvisor_version_info",
-      "A metric with a constant '1' value labeled by kernel version, OS version, docker version, cadvisor version & cadvisor revision.",
-      [{ labels: versions, value: 1 }],
-    ),
+
+  return [
     counter(
       "container_cpu_usage_seconds_total",
       "Cumulative cpu time consumed in seconds.",
@@ -142,6 +132,32 @@ export function cadvisorMetrics(host: KubeletHost): string {
     containerGauge("start_time_seconds", "Start time of the container since unix epoch in seconds.", ({ used }) =>
       secondsOf(used.startTime),
     ),
+  ];
+}
+
+/** Serves `/metrics/cadvisor`. */
+export function cadvisorMetrics(host: KubeletHost): string {
+  const { nodeInfo, capacity } = host.node.status ?? {};
+  const versions = {
+    cadvisorRevision: "",
+    cadvisorVersion: "",
+    dockerVersion: "",
+    kernelVersion: nodeInfo?.kernelVersion ?? "",
+    osVersion: nodeInfo?.osImage ?? "",
+  };
+  const machine = {
+    boot_id: nodeInfo?.bootID ?? "",
+    machine_id: nodeInfo?.machineID ?? "",
+    system_uuid: nodeInfo?.systemUUID ?? "",
+  };
+
+  return formatMetrics([
+    gauge(
+      "cadvisor_version_info",
+      "A metric with a constant '1' value labeled by kernel version, OS version, docker version, cadvisor version & cadvisor revision.",
+      [{ labels: versions, value: 1 }],
+    ),
+    ...cadvisorContainerMetrics(host),
     gauge("machine_cpu_cores", "Number of logical CPU cores.", [
       { labels: machine, value: quantityValue(capacity?.cpu ?? "0") },
     ]),

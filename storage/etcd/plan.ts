@@ -55,19 +55,31 @@ const COMPARE_TARGETS: Readonly<
   4: () => 0n,
 };
 
+/** Tests the result of a comparison, by etcd's CompareResult: 0 equal, 1 greater, 2 less, 3 not equal. */
+const COMPARE_RESULTS: Readonly<Record<number, (order: number) => boolean>> = {
+  0: (order) => order === 0,
+  1: (order) => order > 0,
+  2: (order) => order < 0,
+  3: (order) => order !== 0,
+};
+
+/** Returns a negative number, zero or a positive number. A missing `wanted` counts as zero or as empty. */
+function compareValues(actual: bigint | Buffer, wanted: Compare["targetUnion"]["value"]): number {
+  if (typeof actual === "bigint") return Number(actual - ((wanted ?? 0n) as bigint));
+  return actual.compare((wanted ?? Buffer.alloc(0)) as Uint8Array);
+}
+
 /** Whether a transaction's condition holds for every key in its range. Source: etcdserver/txn/txn.go applyCompare. */
 function applyCompare({ result, target, targetUnion, ...range }: Compare, view: StoreView, codec: ValueCodec): boolean {
   const found = readRange(view, range);
   // A single key is compared even if it is missing.
-  const entries = found.length > 0 || range.rangeEnd.length > 0 ? found : [undefined];
+  const isSingleKey = range.rangeEnd.length === 0;
+  const entries = isSingleKey && found.length === 0 ? [undefined] : found;
   return entries.every((entry) => {
     const actual = COMPARE_TARGETS[target]?.(entry, codec);
     if (actual === undefined) return false;
-    const wanted = targetUnion.value ?? (typeof actual === "bigint" ? 0n : Buffer.alloc(0));
-    const order =
-      typeof actual === "bigint" ? Number(actual - (wanted as bigint)) : actual.compare(wanted as Uint8Array);
-    // Indexed by etcd's CompareResult: EQUAL, GREATER, LESS, NOT_EQUAL.
-    return [order === 0, order > 0, order < 0, order !== 0][result] ?? false;
+    const order = compareValues(actual, targetUnion.value);
+    return COMPARE_RESULTS[result]?.(order) ?? false;
   });
 }
 
@@ -80,6 +92,7 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
     writtenKeys.add(key);
     writes.push({ key, decision });
   };
+
   const plan = (op: TxnOperation): OperationPlan => {
     switch (op.case) {
       case "requestRange":
@@ -101,7 +114,7 @@ export function planTxn(operation: TxnOperation, view: StoreView, values: PutVal
         return { op: "txn", succeeded, steps: chosen.map(({ request }) => plan(request)) };
       }
       case undefined:
-        // an empty operation in a transaction
+        // The transaction contains an empty operation.
         throw keyNotFound();
     }
   };

@@ -49,6 +49,7 @@ export class RowReader {
     const cached = this.#lastBatch.get(revision);
     if (cached) return cached;
     this.checkOpen();
+
     // While reads are sequential, each batch is four times as large as the last.
     const isSequential = revision === this.#next;
     const count = isSequential ? Math.min(MAX_READ_AHEAD_ROWS, 4 * Math.max(1, this.#lastBatch.size)) : 1;
@@ -85,6 +86,7 @@ export class RowReader {
       (json) => JSON.parse(json) as number[],
     );
     const values = joinedValues ?? Buffer.alloc(0);
+
     const rows = new Map<number, DiskRow>();
     let end = 0;
     for (const [i, revision] of revisions.entries()) {
@@ -99,6 +101,7 @@ export class RowReader {
 export class DiskEntries implements EntryBytes {
   readonly #reader: Pick<RowReader, "read">;
   readonly #revisions: number[] = [];
+  /** The rows, once `load` has read them all into memory. */
   #loaded: (DiskRow | undefined)[] | undefined;
 
   constructor(reader: Pick<RowReader, "read">) {

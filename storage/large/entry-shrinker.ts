@@ -28,14 +28,18 @@ const LARGE_STORE_ENTRIES = 5000;
  */
 const SIZE_BUCKET_BYTES = 256;
 
+interface ShrinkCandidate {
+  readonly entry: StoredEntry;
+  /** The closest preceding entry, in key order, that has not changed since the previous scan. */
+  readonly neighbour: KeyValue | undefined;
+}
+
 /**
  * Shrinks the entries, a few per event loop turn. Each shares parts with its predecessor in key order, because adjacent
  * entries have the most in common.
  */
-async function shrinkAll(
-  entries: readonly (readonly [entry: StoredEntry, neighbour: KeyValue | undefined])[],
-): Promise<void> {
-  for (const [i, [entry, neighbour]] of entries.entries()) {
+async function shrinkAll(candidates: readonly ShrinkCandidate[]): Promise<void> {
+  for (const [i, { entry, neighbour }] of candidates.entries()) {
     if (i % ENTRIES_PER_TURN === 0) await new Promise<void>((resolve) => setImmediate(resolve));
     entry.shrink(neighbour?.memo);
   }
@@ -79,11 +83,16 @@ export class EntryShrinker {
       this.#lastCommit = events;
       return;
     }
-    for (const { type, entry, previous } of events)
-      this.#bytes += (type === "put" ? shrinkableBytes(entry) : 0) - shrinkableBytes(previous);
+
+    for (const { type, entry, previous } of events) {
+      if (type === "put") this.#bytes += shrinkableBytes(entry);
+      this.#bytes -= shrinkableBytes(previous);
+    }
     this.#newestRevision = events[events.length - 1].revision;
     if (this.#bytes <= this.#limit) return;
-    if (this.#bytes > this.#limit + BUSY_STEPS * this.stepBytes) this.#scan(liveEntries());
+
+    const isOverdue = this.#bytes > this.#limit + BUSY_STEPS * this.stepBytes;
+    if (isOverdue) this.#scan(liveEntries());
     else if (!this.#idleTimer) this.#scanWhenIdle(liveEntries);
   }
 
@@ -121,16 +130,18 @@ export class EntryShrinker {
   /** Shrinks the entries that are unchanged since the previous scan, and sets the limit for the next scan. */
   #scan(liveEntries: readonly KeyValue[]): void {
     this.#bytes = 0;
-    const unchangedEntries: [StoredEntry, KeyValue | undefined][] = [];
+    const unchangedEntries: ShrinkCandidate[] = [];
     let neighbour: KeyValue | undefined;
     for (const entry of liveEntries) {
       const size = shrinkableBytes(entry);
-      if (entry.revision > this.#scannedRevision) this.#bytes += size;
-      else {
-        if (size > 0) unchangedEntries.push([entry as StoredEntry, neighbour]);
-        neighbour = entry;
+      if (entry.revision > this.#scannedRevision) {
+        this.#bytes += size;
+        continue;
       }
+      if (size > 0) unchangedEntries.push({ entry: entry as StoredEntry, neighbour });
+      neighbour = entry;
     }
+
     void shrinkAll(unchangedEntries);
     this.#shrunkCount += unchangedEntries.length;
     this.#scannedRevision = this.#newestRevision;

@@ -25,6 +25,7 @@ const HISTORY_BYTES = 16 * 1024 * 1024;
 interface MemoryLogOptions {
   /** The revision before the first change. */
   readonly revision?: number;
+  /** The revision up to which history was compacted. */
   readonly compacted?: number;
   /** The maximum number of bytes that history may keep in memory. */
   readonly limit?: number;
@@ -67,6 +68,7 @@ export class MemoryLog implements RevisionLog {
       this.#bytes += retainedBytes(change);
       this.#revision = entry.revision;
     }
+
     while (this.#bytes > this.#limit && this.#chunks.length > 1) {
       this.#dropFirstChunk();
       this.#compacted = Math.max(this.#compacted, this.#start - 1);
@@ -75,23 +77,37 @@ export class MemoryLog implements RevisionLog {
 
   /** Lists entries as of revision `atRevision`, by undoing later changes to the live state. */
   listAt(prefix: string, atRevision: number, from: string | undefined, limit: number | undefined, live: LiveView) {
-    // The entry that each key had at `atRevision`, if it has changed since. Undefined means that the key did not exist.
+    const pastEntries = this.#entriesChangedSince(atRevision, prefix, from);
+    // Fetch one extra entry per changed key, because changed keys are filtered out below.
+    const current = live.list(prefix, from, limit === undefined ? undefined : limit + pastEntries.size);
+    if (pastEntries.size === 0) return current;
+
+    const historical = [...pastEntries.values()].filter((entry) => entry !== undefined);
+    const unchanged = current.entries.filter(({ key }) => !pastEntries.has(key));
+    const entries = [...unchanged, ...historical].sort((a, b) => compareKeys(a.key, b.key)).slice(0, limit);
+
+    const liveCount = current.entries.length + current.remaining;
+    const changedLiveCount = [...pastEntries.keys()].filter((key) => live.get(key)).length;
+    const total = liveCount - changedLiveCount + historical.length;
+    return { entries, remaining: total - entries.length };
+  }
+
+  /**
+   * For each key that has changed since `atRevision`, returns the entry that it had then, or undefined if it did not
+   * exist.
+   */
+  #entriesChangedSince(
+    atRevision: number,
+    prefix: string,
+    from: string | undefined,
+  ): Map<string, KeyValue | undefined> {
     const pastEntries = new Map<string, KeyValue | undefined>();
     for (let revision = this.#revision; revision > atRevision && revision >= this.#start; revision--) {
       const { entry, previous } = this.#changeAt(revision);
       if (entry.key.startsWith(prefix) && (from === undefined || compareKeys(entry.key, from) >= 0))
         pastEntries.set(entry.key, previous);
     }
-    // Fetch one extra entry per changed key, because changed keys are filtered out below.
-    const current = live.list(prefix, from, limit === undefined ? undefined : limit + pastEntries.size);
-    if (pastEntries.size === 0) return current;
-    const changed = [...pastEntries];
-    const historical = changed.flatMap(([, entry]) => entry ?? []);
-    const changedLiveCount = changed.filter(([key]) => live.get(key)).length;
-    const total = current.entries.length + current.remaining - changedLiveCount + historical.length;
-    const unchanged = current.entries.filter(({ key }) => !pastEntries.has(key));
-    const entries = [...unchanged, ...historical].sort((a, b) => compareKeys(a.key, b.key)).slice(0, limit);
-    return { entries, remaining: total - entries.length };
+    return pastEntries;
   }
 
   events(prefix: string, after: number, upTo: number, limit: number): StoreEvent[] {
@@ -107,6 +123,7 @@ export class MemoryLog implements RevisionLog {
     this.#compacted = revision;
   }
 
+  /** Drops one chunk of compacted history. Returns true if no such chunk is left. */
   sweep(): boolean {
     if (this.#isFirstChunkCompacted()) this.#dropFirstChunk();
     return !this.#isFirstChunkCompacted();
@@ -129,7 +146,9 @@ export class MemoryLog implements RevisionLog {
   }
 
   #isFirstChunkCompacted(): boolean {
-    return this.#chunks.length > 0 && this.#start + this.#chunks[0].length - 1 <= this.#compacted;
+    if (this.#chunks.length === 0) return false;
+    const lastRevisionInChunk = this.#start + this.#chunks[0].length - 1;
+    return lastRevisionInChunk <= this.#compacted;
   }
 
   #changeAt(revision: number): MemoryChange {

@@ -18,6 +18,7 @@ export interface Database {
   readonly inTransaction: boolean;
   prepare(sql: string): SqliteStatement;
   exec(sql: string): unknown;
+  /** Runs a PRAGMA statement. With `simple`, returns only the first value of the first row. */
   pragma(text: string, options?: { readonly simple?: boolean }): unknown;
   close(): unknown;
 }
@@ -62,7 +63,7 @@ export function chooseDriver(choices: readonly DriverCandidate[] = candidates): 
       lastError = error;
     }
   }
-  const cause = (lastError as Error).message.replace(/\n.*/s, "");
+  const [cause] = (lastError as Error).message.split("\n");
   throw new StorageError(
     "no-sqlite",
     `SQLite is not available: use Node 22.13 or newer, which includes it, or reinstall mockube with its optional packages (${cause})`,
@@ -81,7 +82,8 @@ export function driver(): SqliteDriver {
 function betterSqlite3(): SqliteDriver["open"] {
   const require = createRequire(import.meta.url);
   // Check the version first: on older Node versions, better-sqlite3 13 crashes the process instead of throwing.
-  if (Number(process.versions.napi) < 10 && Number.parseInt(require("better-sqlite3/package.json").version, 10) >= 13)
+  const isOldNode = Number(process.versions.napi) < 10;
+  if (isOldNode && Number.parseInt(require("better-sqlite3/package.json").version, 10) >= 13)
     throw new Error("better-sqlite3 needs Node 22.14 or newer");
   const DatabaseClass = require("better-sqlite3") as new (file: string, options: object) => Database;
   return (file, { readOnly = false } = {}) => new DatabaseClass(file, { timeout: 0, readonly: readOnly });
@@ -89,7 +91,8 @@ function betterSqlite3(): SqliteDriver["open"] {
 
 function libsql(): SqliteDriver["open"] {
   const DatabaseClass = createRequire(import.meta.url)("libsql") as Libsql;
-  return (file, options) => (options?.readOnly ? openLibsqlReadOnly : openLibsql)(DatabaseClass, file);
+  return (file, options) =>
+    options?.readOnly ? openLibsqlReadOnly(DatabaseClass, file) : openLibsql(DatabaseClass, file);
 }
 
 /**

@@ -35,8 +35,10 @@ export const isOpenHere = (file: string): boolean => openFiles.has(fileIdentity(
 /**
  * Returns the path of a database's WAL. If the file is a symbolic link, SQLite puts the WAL next to the link's target.
  */
-export const walPath = (file: string): string =>
-  `${lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() ? realpathSync(file) : file}-wal`;
+export function walPath(file: string): string {
+  const isLink = lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink();
+  return `${isLink ? realpathSync(file) : file}-wal`;
+}
 
 /** Creates the folder and an empty file if they are missing. Throws StorageError: unwritable, locked. */
 export function prepareFile(file: string): void {
@@ -47,11 +49,13 @@ export function prepareFile(file: string): void {
   } catch (error) {
     throw unwritableError(file, error);
   }
+
   const stat = statSync(file, { throwIfNoEntry: false });
   if (stat === undefined) {
     createPrivate(file);
     return;
   }
+
   if (!stat.isFile()) throw new StorageError("unwritable", `${file} cannot be written: it is not a regular file`);
   if (isOpenHere(file)) throw lockedError(file);
   try {
@@ -126,13 +130,13 @@ function createPrivate(file: string): void {
 function checkHeader(file: string, header: Buffer, schema: SqliteSchema): void {
   if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC)
     throw foreignFileError(file);
+
   // Accept a database without tables. One is left behind if the process is killed between `enableIncrementalVacuum` and
   // creating the tables.
-  if (
-    header.readInt32BE(INCREMENTAL_VACUUM_AT) !== 0 &&
-    [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)
-  )
-    return;
+  const hasIncrementalVacuum = header.readInt32BE(INCREMENTAL_VACUUM_AT) !== 0;
+  const isBlank = [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0);
+  if (hasIncrementalVacuum && isBlank) return;
+
   if (header.readInt32BE(APPLICATION_ID_AT) !== APPLICATION_ID) throw foreignFileError(file);
   checkVersion(file, header.readInt32BE(USER_VERSION_AT), schema);
 }

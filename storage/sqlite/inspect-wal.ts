@@ -53,11 +53,13 @@ export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
   if (!header) return { exists: false, isUnsealed: false };
   const { seal, size } = header;
   if (!seal) return { exists: true, isUnsealed: size > 0 };
-  if (matchesWal(seal, ...readFileSeal(file, header))) return { exists: true, isUnsealed: false, seal };
+  if (matchesDatabaseFile(seal, file, header)) return { exists: true, isUnsealed: false, seal };
+
   // The mismatch may come from a process without the guard that wrote between the two reads. So read both seals again,
   // and treat a change as a locked file.
   if (isLocked() || readWalHeader(wal)?.seal?.id !== seal.id) throw lockedError(file);
-  if (matchesWal(seal, ...readFileSeal(file, header))) throw lockedError(file);
+  if (matchesDatabaseFile(seal, file, header)) throw lockedError(file);
+
   const movedTo = unusedFileName(`${wal}-old`);
   renameSync(wal, movedTo);
   return { exists: false, isUnsealed: false, movedTo };
@@ -100,18 +102,19 @@ function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
   return checksum1 === head.readUInt32BE(FRAME_CHECKSUM_AT) && checksum2 === head.readUInt32BE(FRAME_CHECKSUM_AT + 4);
 }
 
-/** Reads the database file's seal and schema version. The seal has the same page number as in the WAL. */
-function readFileSeal(file: string, { pageNumber, pageSize }: WalHeader): [seal: Seal | undefined, schema: number] {
-  const found = withOpenFile(file, (descriptor): [Seal | undefined, number] => {
+/**
+ * Compares a WAL's seal with the database file's current seal and schema version. Both seals have the same page number.
+ */
+function matchesDatabaseFile(walSeal: Seal, file: string, { pageNumber, pageSize }: WalHeader): boolean {
+  const found = withOpenFile(file, (descriptor) => {
     const version = read(descriptor, SCHEMA_VERSION_AT, 4);
-    return [
-      parseSealPage(read(descriptor, (pageNumber - 1) * pageSize, pageSize)),
-      version.length === 4 ? version.readUInt32BE() : 0,
-    ];
+    const sealPage = read(descriptor, (pageNumber - 1) * pageSize, pageSize);
+    return { seal: parseSealPage(sealPage), schemaVersion: version.length === 4 ? version.readUInt32BE() : 0 };
   });
-  return found ?? [undefined, 0];
+  return matchesWal(walSeal, found?.seal, found?.schemaVersion ?? 0);
 }
 
+/** Runs `work` with a read-only descriptor. Returns undefined if the file does not exist. */
 function withOpenFile<T>(file: string, work: (descriptor: number) => T): T | undefined {
   let descriptor: number;
   try {

@@ -79,7 +79,7 @@ function openConnection(DatabaseClass: Libsql, file: string): LibsqlDatabase {
   try {
     return new DatabaseClass(file, { timeout: 0 });
   } catch (error) {
-    // libsql gives SQLite's code only in the message
+    // libsql reports SQLite's result code only at the end of the message, as in `…: 14")`.
     const errcode = /: (\d+)"\)$/.exec((error as Error).message)?.[1];
     throw errcode ? Object.assign(error as Error, { errcode: Number(errcode) }) : error;
   }
@@ -91,10 +91,12 @@ function openConnection(DatabaseClass: Libsql, file: string): LibsqlDatabase {
  */
 function releaseLock(db: LibsqlDatabase, pragma: Database["pragma"]): void {
   const steps = [
-    () => db.inTransaction && db.exec("ROLLBACK"),
+    () => {
+      if (db.inTransaction) db.exec("ROLLBACK");
+    },
     () => pragma("journal_mode = DELETE"),
     () => pragma("locking_mode = NORMAL"),
-    // the lock is released at the end of the next read
+    // SQLite releases the lock at the end of the next read.
     () => pragma("schema_version"),
   ];
   for (const step of steps) {

@@ -13,6 +13,9 @@ const KEYS_PER_QUERY = 4096;
 const MAX_FETCHED_BYTES = 8 * 1024 * 1024;
 /** Greater than every key, because SQLite sorts blobs after text. */
 export const BEYOND_ALL_KEYS = Buffer.alloc(0);
+const BEFORE_ALL_KEYS = "";
+/** Passed as the create revision of an entry, so that the real one is read from disk on demand. */
+const CREATE_REVISION_ON_DISK = 0;
 
 export interface LiveOptions {
   /**
@@ -41,14 +44,7 @@ export function readLiveEntries(
   { seldomRead, readAtOnce = 20_000 }: LiveOptions,
 ): LiveState {
   const keyReader = new LiveKeyReader(db, reader, seldomRead);
-  let entries: LiveState["entries"];
-  if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined)
-    entries = keyReader.read("", BEYOND_ALL_KEYS);
-  else {
-    const leadingEntries: LiveState["entries"] = keyReader.read("", seldomRead);
-    const { lazyRanges, last } = keyReader.countIntoLazyRanges(seldomRead);
-    entries = leadingEntries.concat(lazyRanges, keyReader.read(last, BEYOND_ALL_KEYS));
-  }
+  const entries = keyReader.readAll();
   const frequentEntries = entries.filter(
     (entry): entry is StoredEntry => entry instanceof StoredEntry && !entry.seldomRead,
   );
@@ -95,32 +91,49 @@ class LiveKeyReader {
       .raw();
   }
 
+  /** Reads all live entries. Seldom-read keys are only counted, if their prefix lies within one resource. */
+  readAll(): LiveState["entries"] {
+    const { seldomRead } = this;
+    if (seldomRead === undefined || resourcePrefix(seldomRead) === undefined)
+      return this.read(BEFORE_ALL_KEYS, BEYOND_ALL_KEYS);
+
+    const leadingEntries: LiveState["entries"] = this.read(BEFORE_ALL_KEYS, seldomRead);
+    const { lazyRanges, last } = this.countIntoLazyRanges(seldomRead);
+    return leadingEntries.concat(lazyRanges, this.read(last, BEYOND_ALL_KEYS));
+  }
+
   /** Reads the live entries with `lowerBound` < key <= `last`. */
-  read(lowerBound: string, last: string | Buffer): StoredEntry[] {
+  private read(lowerBound: string, last: string | Buffer): StoredEntry[] {
     this.reader.checkOpen();
     const entries: StoredEntry[] = [];
-    for (let after: string | undefined = lowerBound; after !== undefined && after !== last; ) {
-      const [keys, revisions] = (this.#selectNextKeys.get(after, last) as string[]).map((column) =>
-        JSON.parse(column),
-      ) as [string[], number[]];
-      const packs = { seldom: new DiskEntries(this.reader), often: new DiskEntries(this.reader) };
-      this.onDisk.push(packs.seldom);
-      this.frequentlyRead.push(packs.often);
-      for (let i = 0; i < keys.length; i++) {
-        if (revisions[i] === 0) continue;
-        const seldomRead = this.seldomRead !== undefined && keys[i].startsWith(this.seldomRead);
-        const pack = seldomRead ? packs.seldom : packs.often;
-        // A create revision of 0 means that it is read from disk on demand.
-        entries.push(new StoredEntry(keys[i], revisions[i], 0, { pack, index: pack.add(revisions[i]), seldomRead }));
-      }
-      // This is undefined after a partial batch, which ends the loop.
-      after = keys[KEYS_PER_QUERY - 1];
+    let after = lowerBound;
+    while (after !== last) {
+      const [keysJson, revisionsJson] = this.#selectNextKeys.get(after, last) as string[];
+      const keys: string[] = JSON.parse(keysJson);
+      this.appendBatch(entries, keys, JSON.parse(revisionsJson));
+      if (keys.length < KEYS_PER_QUERY) break;
+      after = keys[keys.length - 1];
     }
     return entries;
   }
 
+  private appendBatch(entries: StoredEntry[], keys: readonly string[], revisions: readonly number[]): void {
+    const packs = { seldom: new DiskEntries(this.reader), often: new DiskEntries(this.reader) };
+    this.onDisk.push(packs.seldom);
+    this.frequentlyRead.push(packs.often);
+
+    for (let i = 0; i < keys.length; i++) {
+      const isDeleted = revisions[i] === 0;
+      if (isDeleted) continue;
+      const seldomRead = this.seldomRead !== undefined && keys[i].startsWith(this.seldomRead);
+      const pack = seldomRead ? packs.seldom : packs.often;
+      const index = pack.add(revisions[i]);
+      entries.push(new StoredEntry(keys[i], revisions[i], CREATE_REVISION_ON_DISK, { pack, index, seldomRead }));
+    }
+  }
+
   /** Counts the keys under a prefix. `last` is the greatest key, including deleted keys. */
-  countIntoLazyRanges(prefix: string): { readonly lazyRanges: readonly LazyKeyRange[]; readonly last: string } {
+  private countIntoLazyRanges(prefix: string): { readonly lazyRanges: readonly LazyKeyRange[]; readonly last: string } {
     const countStatement = this.db
       .prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRowsQuery("<")})`)
       .raw();

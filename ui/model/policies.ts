@@ -3,6 +3,7 @@ import { matchesValidSelector } from "../../api/kinds/labels.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ClusterSnapshot } from "../history/history.js";
 import { keyOf, type PodSummary, type PolicySummary, parseSummaryKey, type ReachPeer } from "../history/summary.js";
+import { addTo } from "./lists.js";
 import { rootOwner } from "./workloads.js";
 
 export interface PolicyModel {
@@ -24,23 +25,18 @@ export interface PolicyModel {
 /** Formats a selector as kubectl does: `app=api, tier in (back)`. */
 function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const pairs = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
-  return [
-    ...pairs,
-    ...matchExpressions.map(
-      ({ key, operator, values }) => `${key} ${operator}${values ? ` (${values.join(", ")})` : ""}`,
-    ),
-  ].join(", ");
+  const expressions = matchExpressions.map(({ key, operator, values }) =>
+    values ? `${key} ${operator} (${values.join(", ")})` : `${key} ${operator}`,
+  );
+  return [...pairs, ...expressions].join(", ");
 }
 
-type PodsByNamespace = ReadonlyMap<string, readonly (readonly [string, PodSummary])[]>;
+type PodsByNamespace = ReadonlyMap<string, readonly (readonly [key: string, pod: PodSummary])[]>;
 
 function groupPodsByNamespace(snapshot: ClusterSnapshot): PodsByNamespace {
   const pods = new Map<string, [string, PodSummary][]>();
   for (const [key, object] of snapshot) {
-    if (object.kind !== "Pod") continue;
-    const namespacePods = pods.get(object.namespace);
-    if (namespacePods) namespacePods.push([key, object]);
-    else pods.set(object.namespace, [[key, object]]);
+    if (object.kind === "Pod") addTo(pods, object.namespace, [key, object]);
   }
   return pods;
 }
@@ -82,6 +78,35 @@ function resolvePeer(
   return new Map([[selectors.filter(Boolean).join(" · "), undefined]]);
 }
 
+function buildPolicyModel(
+  snapshot: ClusterSnapshot,
+  pods: PodsByNamespace,
+  key: string,
+  policy: PolicySummary,
+): PolicyModel {
+  const namespacePods = pods.get(policy.namespace) ?? [];
+  const selected = namespacePods.filter(([, { labels }]) => matchesValidSelector(policy.pods, labels));
+
+  const sources = new Set<string>();
+  const allowed = new Set<string>();
+  for (const { from = [], ports } of policy.ingress ?? []) {
+    const peers = from.flatMap((peer) => [...resolvePeer(snapshot, pods, policy.namespace, peer)]);
+    for (const [name, sourceKey] of peers) {
+      sources.add([name, ...ports].join(" "));
+      if (sourceKey) allowed.add(sourceKey);
+    }
+  }
+
+  return {
+    key,
+    policy,
+    pods: new Set(selected.map(([podKey]) => podKey)),
+    sources: policy.ingress ? [...sources].sort() : undefined,
+    allowed,
+    isOpen: policy.ingress?.some(({ from }) => !from) ?? false,
+  };
+}
+
 export function buildPolicyModels(
   snapshot: ClusterSnapshot,
   isShown: (namespace: string) => boolean,
@@ -91,27 +116,7 @@ export function buildPolicyModels(
   for (const [key, policy] of snapshot) {
     if (policy.kind !== "NetworkPolicy" || !isShown(policy.namespace)) continue;
     pods ??= groupPodsByNamespace(snapshot);
-    const podsByNamespace = pods;
-    const selected = (podsByNamespace.get(policy.namespace) ?? []).filter(([, { labels }]) =>
-      matchesValidSelector(policy.pods, labels),
-    );
-    const allowed = new Set<string>();
-    const sources = policy.ingress?.flatMap(({ from = [], ports }) =>
-      from.flatMap((peer) =>
-        [...resolvePeer(snapshot, podsByNamespace, policy.namespace, peer)].map(([name, source]) => {
-          if (source) allowed.add(source);
-          return [name, ...ports].join(" ");
-        }),
-      ),
-    );
-    policies.push({
-      key,
-      policy,
-      pods: new Set(selected.map(([pod]) => pod)),
-      sources: sources && [...new Set(sources)].sort(),
-      allowed,
-      isOpen: policy.ingress?.some(({ from }) => !from) ?? false,
-    });
+    policies.push(buildPolicyModel(snapshot, pods, key, policy));
   }
   return policies.sort((a, b) => (a.key < b.key ? -1 : 1));
 }

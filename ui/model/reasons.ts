@@ -21,11 +21,15 @@ export interface ReasonSummary {
   readonly below: readonly ReasonSummary[];
 }
 
+/** The result of `mockube why` for one object. */
 export interface Explained {
   readonly reasons: readonly ReasonSummary[];
+  /** The commands that were skipped because they are not simulated. */
   readonly skipped?: readonly string[];
   readonly findings?: readonly { readonly code: string; readonly message: string; readonly fix: string }[];
+  /** Set if the cluster's clock is stopped. */
   readonly timeStandsStill?: true;
+  /** The complete output, as the command prints it. */
   readonly text: string;
 }
 
@@ -44,12 +48,17 @@ export function summarizeReasons(
   { reasons, timeStandsStill, text }: Explained,
   { continues }: Pick<Texts, "continues">,
 ): string {
-  const lines = reasons.flatMap((reason) => [
-    ...rootCauses(reason).flatMap(({ sentence, unblocks }) => [sentence, ...(unblocks ? [continues(unblocks)] : [])]),
+  const lines: string[] = [];
+  for (const reason of reasons) {
+    for (const { sentence, unblocks } of rootCauses(reason)) {
+      lines.push(sentence);
+      if (unblocks) lines.push(continues(unblocks));
+    }
     // Add the waiting object's own sentence only if it cites a Kubernetes rule. Otherwise it would just repeat what the
     // cluster map shows.
-    ...(reason.below.length > 0 && reason.rule ? [ownSentence(reason)] : []),
-  ]);
+    if (reason.below.length > 0 && reason.rule) lines.push(ownSentence(reason));
+  }
+
   // If the clock is stopped, include the line that explains how to advance it.
   const advice = timeStandsStill && text.split("\n").find((line) => line.includes("mockube clock"));
   if (advice) lines.push(advice.trim());

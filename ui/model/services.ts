@@ -40,7 +40,8 @@ function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceE
   // Omit IP-based names unless the Service is headless, because they are rarely used.
   if (!hostname && !isHeadless(service)) return undefined;
   // A DNS label cannot end in a dash, so an IPv6 address that ends in "::" gets a trailing 0.
-  return `${hostname ?? address.replaceAll(/[.:]/g, "-").replace(/-$/, "-0")}.${service.dnsName}`;
+  const label = hostname ?? address.replaceAll(/[.:]/g, "-").replace(/-$/, "-0");
+  return `${label}.${service.dnsName}`;
 }
 
 function conditionOf(
@@ -55,6 +56,13 @@ function conditionOf(
   return pods.some(({ labels }) => matchesValidSelector({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
 }
 
+const buildEndpointModel = (service: ServiceSummary, endpoint: SliceEndpointSummary): EndpointModel => ({
+  key: endpoint.pod ? keyOf("Pod", service.namespace, endpoint.pod) : "",
+  name: endpoint.pod ?? endpoint.address,
+  ready: endpoint.ready,
+  dnsName: dnsNameOf(service, endpoint),
+});
+
 /** Builds the view models of Services. `only` restricts the result to the Service with that name. */
 export function buildServiceModels(
   snapshot: ClusterSnapshot,
@@ -67,21 +75,20 @@ export function buildServiceModels(
   const services: [string, ServiceSummary][] = [];
   for (const [key, object] of snapshot) {
     if (!isShown(object.namespace)) continue;
-    if (object.kind === "Service" && isWanted(object.name)) services.push([key, object]);
-    else if (object.kind === "Pod") addTo(pods, object.namespace, object);
-    else if (object.kind === "EndpointSlice" && isWanted(object.service))
-      for (const endpoint of object.answers)
-        addTo(endpointsByService, keyOf("Service", object.namespace, object.service), endpoint);
+    if (object.kind === "Service" && isWanted(object.name)) {
+      services.push([key, object]);
+    } else if (object.kind === "Pod") {
+      addTo(pods, object.namespace, object);
+    } else if (object.kind === "EndpointSlice" && isWanted(object.service)) {
+      const serviceKey = keyOf("Service", object.namespace, object.service);
+      for (const endpoint of object.answers) addTo(endpointsByService, serviceKey, endpoint);
+    }
   }
+
   return services
     .map(([key, service]): ServiceModel => {
       const serviceEndpoints = endpointsByService.get(key) ?? [];
-      const endpoints = serviceEndpoints.map((endpoint) => ({
-        key: endpoint.pod ? keyOf("Pod", service.namespace, endpoint.pod) : "",
-        name: endpoint.pod ?? endpoint.address,
-        ready: endpoint.ready,
-        dnsName: dnsNameOf(service, endpoint),
-      }));
+      const endpoints = serviceEndpoints.map((endpoint) => buildEndpointModel(service, endpoint));
       return {
         key,
         service,
@@ -95,10 +102,11 @@ export function buildServiceModels(
 /** Returns the DNS names of pods, by the keys of the pods. */
 export function collectDnsNames(services: readonly ServiceModel[]): ReadonlyMap<string, readonly string[]> {
   const names = new Map<string, string[]>();
-  // Deduplicate names, because a dual-stack pod appears in two EndpointSlices.
-  for (const { endpoints } of services)
-    for (const { key, dnsName } of endpoints)
-      if (key && dnsName && !names.get(key)?.includes(dnsName)) addTo(names, key, dnsName);
+  for (const { key, dnsName } of services.flatMap(({ endpoints }) => endpoints)) {
+    if (!key || !dnsName) continue;
+    // Deduplicate names, because a dual-stack pod appears in two EndpointSlices.
+    if (!names.get(key)?.includes(dnsName)) addTo(names, key, dnsName);
+  }
   return names;
 }
 

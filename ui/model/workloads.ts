@@ -32,6 +32,7 @@ export interface WorkloadModel {
   readonly kind: string;
   readonly name: string;
   readonly namespace: string;
+  /** The desired number of pods, if the workload has one. */
   readonly wanted: number | undefined;
   readonly ready: number;
   readonly slots: readonly PodSlot[];
@@ -41,6 +42,25 @@ export interface WorkloadModel {
 
 /** The maximum number of ordinals that get an empty slot. A user may ask for a million replicas. */
 const MAX_SLOTS = 1000;
+/** Limits how many owner references are followed, because invalid ones can form a cycle. */
+const MAX_OWNER_DEPTH = 5;
+
+const KIND_ORDER = [
+  "StatefulSet",
+  "Deployment",
+  "ReplicaSet",
+  "ReplicationController",
+  "DaemonSet",
+  "Job",
+  "CronJob",
+  "Pod",
+];
+/** Kinds that are not in `KIND_ORDER` come last. */
+const kindRank = (kind: string): number => (KIND_ORDER.includes(kind) ? KIND_ORDER.indexOf(kind) : KIND_ORDER.length);
+const sortKey = (group: WorkloadModel): string => `${kindRank(group.kind)} ${group.namespace} ${group.name}`;
+
+const findClaim = (snapshot: ClusterSnapshot, namespace: string, name: string): ClaimSummary | undefined =>
+  snapshot.get(keyOf("PersistentVolumeClaim", namespace, name)) as ClaimSummary | undefined;
 
 const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummary =>
   object !== undefined && "ready" in object && object.kind !== "Pod" && object.kind !== "Node";
@@ -48,8 +68,7 @@ const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummar
 /** Returns the topmost owner that the page shows: the Deployment, not its ReplicaSet. */
 export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): string | undefined {
   let rootKey = owner;
-  // Limit the depth, because invalid owner references can form a cycle.
-  for (let i = 0; i < 5; i++) {
+  for (let depth = 0; depth < MAX_OWNER_DEPTH; depth++) {
     const nextOwner = snapshot.get(rootKey ?? "")?.owner;
     if (nextOwner === undefined || !snapshot.has(nextOwner)) break;
     rootKey = nextOwner;
@@ -58,10 +77,7 @@ export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): 
 }
 
 function buildSlot(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
-  const claims = pod.claims.map((name) => ({
-    name,
-    claim: snapshot.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined,
-  }));
+  const claims = pod.claims.map((name) => ({ name, claim: findClaim(snapshot, pod.namespace, name) }));
   const node = snapshot.get(keyOf("Node", "", pod.node ?? ""));
   return {
     key: summaryKey(pod),
@@ -75,15 +91,13 @@ function buildSlot(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
 
 /** Returns a StatefulSet's slots, by ordinal. */
 function ordinalSlots(snapshot: ClusterSnapshot, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
-  const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
+  const { namespace, name, first: firstOrdinal = 0, wanted = 0, claims: claimTemplates = [] } = set;
   const slots = new Map(pods.map((pod) => [pod.name, buildSlot(snapshot, pod)]));
-  for (let i = first; i < first + Math.min(wanted, MAX_SLOTS); i++) {
-    const podName = `${name}-${i}`;
+  for (let ordinal = firstOrdinal; ordinal < firstOrdinal + Math.min(wanted, MAX_SLOTS); ordinal++) {
+    const podName = `${name}-${ordinal}`;
     if (slots.has(podName)) continue;
-    const existingClaims = claims.flatMap((template) => {
-      const claim = snapshot.get(keyOf("PersistentVolumeClaim", namespace, `${template}-${podName}`)) as
-        | ClaimSummary
-        | undefined;
+    const existingClaims = claimTemplates.flatMap((template) => {
+      const claim = findClaim(snapshot, namespace, `${template}-${podName}`);
       return claim ? { name: claim.name, claim } : [];
     });
     slots.set(podName, {
@@ -125,9 +139,13 @@ export function buildWorkloadModels(
       addTo(podsByRootOwner, rootKey, object);
       // Create the pod's group even if its owner is not in the snapshot.
       if (!workloads.has(rootKey)) workloads.set(rootKey, undefined);
-    } else if (object.kind === "PersistentVolumeClaim") addTo(claims, object.namespace, object);
-    else if (isWorkload(object) && !snapshot.has(object.owner ?? "")) workloads.set(key, object);
+    } else if (object.kind === "PersistentVolumeClaim") {
+      addTo(claims, object.namespace, object);
+    } else if (isWorkload(object) && !snapshot.has(object.owner ?? "")) {
+      workloads.set(key, object);
+    }
   }
+
   const groups = [...workloads].map(([key, workload]): WorkloadModel => {
     const { kind, namespace, name } = parseSummaryKey(key);
     const workloadPods = podsByRootOwner.get(key) ?? [];
@@ -139,9 +157,6 @@ export function buildWorkloadModels(
     const ready = workload ? workload.ready : workloadPods.filter((pod) => pod.ready).length;
     return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, retainedClaims };
   });
-  // Kinds that are not in `KIND_ORDER` come last.
-  const kindRank = (kind: string): number => (KIND_ORDER.includes(kind) ? KIND_ORDER.indexOf(kind) : KIND_ORDER.length);
-  const sortKey = (group: WorkloadModel): string => `${kindRank(group.kind)} ${group.namespace} ${group.name}`;
   return groups.sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
 }
 
@@ -157,14 +172,3 @@ export function findWaitingKeys(groups: readonly WorkloadModel[]): string[] {
     return ready < wanted || !slots.every(isSettled) ? [key] : [];
   });
 }
-
-const KIND_ORDER = [
-  "StatefulSet",
-  "Deployment",
-  "ReplicaSet",
-  "ReplicationController",
-  "DaemonSet",
-  "Job",
-  "CronJob",
-  "Pod",
-];

@@ -4,7 +4,7 @@
  */
 import { type IncomingMessage, METHODS, type RequestListener } from "node:http";
 import { Readable } from "node:stream";
-import Fastify, { errorCodes, type FastifyReply, type FastifyRequest } from "fastify";
+import Fastify, { errorCodes, type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import { describeError, UserError } from "../../client/user-error.js";
 import { ApiError } from "../../server/errors.js";
 import type { ControlRoutes } from "../../server/http/control.js";
@@ -50,7 +50,8 @@ function sendError(error: unknown, _request: FastifyRequest, reply: FastifyReply
 
 /**
  * Returns the routes and cluster that the request's token gives access to. Throws a 401 for an unknown token, and a 403
- * for a disallowed Host or Origin.
+ * for a disallowed Host or Origin. Routes call this in `onRequest` hooks, so that the body of a rejected request is
+ * never read.
  */
 function authenticate(request: IncomingMessage, host: string, siteOf: SiteFinder): PageSite {
   const token = (request.headers.authorization ?? "").replace(/^Bearer */, "");
@@ -77,10 +78,17 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
   app.decorateRequest("siteRoute", null);
   // Register every HTTP method with Fastify, so that uncommon ones get the same checks and errors as the rest.
   for (const method of METHODS) if (!app.supportedMethods.includes(method)) app.addHttpMethod(method);
-  addFileRoutes(app);
 
-  // The checks are `onRequest` hooks, so that the body of a rejected request is never read.
-  for (const prefix of ["api", "apis", "mockube"])
+  addFileRoutes(app);
+  addClusterApiRoutes(app, host, siteOf);
+  addSiteRoutes(app, host, siteOf);
+  await app.ready();
+  return app.routing;
+}
+
+/** Passes GET requests on to the cluster's API server, with the cluster's token in place of the page's token. */
+function addClusterApiRoutes(app: FastifyInstance, host: string, siteOf: SiteFinder): void {
+  for (const prefix of ["api", "apis", "mockube"]) {
     app.all(`/${prefix}/*`, {
       async onRequest(request) {
         const { cluster } = authenticate(request.raw, host, siteOf);
@@ -95,9 +103,14 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
         reply.hijack();
       },
     });
+  }
+}
 
-  // One wildcard route dispatches all remaining requests. The available routes cannot be registered in advance, because
-  // they depend on the token and on a class's current lab.
+/**
+ * Adds one wildcard route that dispatches all remaining requests. The available routes cannot be registered in advance,
+ * because they depend on the token and on a class's current lab.
+ */
+function addSiteRoutes(app: FastifyInstance, host: string, siteOf: SiteFinder): void {
   app.all<{ Body: Buffer | undefined }>("/*", {
     async onRequest(request) {
       const { routes } = authenticate(request.raw, host, siteOf);
@@ -115,6 +128,4 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
         : sendJson(reply, 200, result);
     },
   });
-  await app.ready();
-  return app.routing;
 }

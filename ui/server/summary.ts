@@ -92,7 +92,8 @@ const workloadSummarizer =
   ) =>
   (object: T): ObjectSummary => {
     const spec: (TemplateOwner | CronJob)["spec"] = object.spec;
-    const { labels } = ("jobTemplate" in spec ? spec.jobTemplate.spec : spec)?.template?.metadata ?? {};
+    const podOwnerSpec = "jobTemplate" in spec ? spec.jobTemplate.spec : spec;
+    const labels = podOwnerSpec?.template?.metadata?.labels;
     return { ...summarizeMetadata(object), kind, ...counts(object), ...(labels ? { labels } : {}) };
   };
 
@@ -140,7 +141,7 @@ const formatPolicyPort = ({ port = "", endPort, protocol = "TCP" }: NetworkPolic
 
 function summarizePolicy(policy: NetworkPolicy): ObjectSummary {
   const { podSelector = {}, policyTypes = ["Ingress"], ingress = [] }: NetworkPolicySpec = policy.spec ?? {};
-  // an empty list of peers allows all connections, as a missing one does
+  // An empty list of peers allows all connections, as a missing list does.
   const rules = ingress.map(({ from, ports = [] }) => ({
     from: from?.length ? from : undefined,
     ports: ports.map(formatPolicyPort),
@@ -178,6 +179,35 @@ function summarizeEvent(event: Event): ObjectSummary {
 }
 
 const portText = ({ port, protocol }: { port: number; protocol?: string }): string => `${port}/${protocol ?? "TCP"}`;
+
+function summarizeService(service: Service): ObjectSummary {
+  const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
+  const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
+  return {
+    ...summarizeMetadata(service),
+    kind: "Service",
+    ip,
+    type,
+    ports: ports.map(portText),
+    dnsName: `${service.metadata.name}.${service.metadata.namespace}.svc.${DEFAULT_COREFILE.domain}`,
+    ...(selector ? { selector } : {}),
+  };
+}
+
+function summarizeVolume(volume: PersistentVolume): ObjectSummary {
+  const { capacity, claimRef } = volume.spec ?? {};
+  const claim = claimRef
+    ? { claim: keyOf("PersistentVolumeClaim", claimRef.namespace ?? "", claimRef.name ?? "") }
+    : {};
+  return {
+    ...summarizeMetadata(volume),
+    kind: "PersistentVolume",
+    status: volume.status?.phase ?? "",
+    size: capacity?.storage,
+    storageClass: volume.spec?.storageClassName || undefined,
+    ...claim,
+  };
+}
 
 /** The resources that the web UI watches, each with a function that reduces an object to the displayed fields. */
 export const WATCHED_RESOURCES: readonly {
@@ -238,23 +268,7 @@ export const WATCHED_RESOURCES: readonly {
       storageClass: claim.spec?.storageClassName || undefined,
     }),
   },
-  {
-    resource: VOLUMES,
-    summarize: (volume: PersistentVolume) => {
-      const { capacity, claimRef } = volume.spec ?? {};
-      const claim = claimRef
-        ? { claim: keyOf("PersistentVolumeClaim", claimRef.namespace ?? "", claimRef.name ?? "") }
-        : {};
-      return {
-        ...summarizeMetadata(volume),
-        kind: "PersistentVolume",
-        status: volume.status?.phase ?? "",
-        size: capacity?.storage,
-        storageClass: volume.spec?.storageClassName || undefined,
-        ...claim,
-      };
-    },
-  },
+  { resource: VOLUMES, summarize: summarizeVolume },
   {
     resource: STORAGE_CLASSES,
     summarize: (storageClass: StorageClass) => ({
@@ -263,22 +277,7 @@ export const WATCHED_RESOURCES: readonly {
       ...(storageClass.volumeBindingMode === "WaitForFirstConsumer" ? { waitsForPod: true } : {}),
     }),
   },
-  {
-    resource: SERVICES,
-    summarize: (service: Service) => {
-      const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
-      const ip = clusterIP === "None" ? undefined : clusterIP || undefined;
-      return {
-        ...summarizeMetadata(service),
-        kind: "Service",
-        ip,
-        type,
-        ports: ports.map(portText),
-        dnsName: `${service.metadata.name}.${service.metadata.namespace}.svc.${DEFAULT_COREFILE.domain}`,
-        ...(selector ? { selector } : {}),
-      };
-    },
-  },
+  { resource: SERVICES, summarize: summarizeService },
   { resource: INGRESSES, summarize: summarizeIngress },
   { resource: NETWORK_POLICIES, summarize: summarizePolicy },
   {

@@ -49,10 +49,111 @@ const DELETE_LINE = "\x15";
 /** Leaves the alternate screen, and resets the modes that an editor has set. */
 const LEAVE_FULL_SCREEN = "\x1b[?1049l\x1b[!p";
 
-/** Opens a terminal. After its shell has ended, the next key starts another one. */
-export function openScreen(element: HTMLElement, { connect, texts, onInput }: ScreenOptions): TerminalScreen {
+/** Connects a terminal to a shell. After the shell has ended, the next input starts another one. */
+class TerminalShellLink {
+  /** Undefined once the shell has ended. */
+  private socket: WebSocket | undefined;
+  /**
+   * Whether the shell marks its prompt by enabling bracketed paste. Most shells do, and disable it while a command
+   * runs.
+   */
+  private marksPrompt = false;
+  /** Whether the last input came from `paste`, and is therefore still at the prompt. */
+  private hasPasted = false;
+  /** Input that is buffered until the shell connects. */
+  private queued: TerminalMessage[] = [];
+  private firstPrompt: Promise<void>;
+
+  constructor(
+    private readonly terminal: Terminal,
+    private readonly options: ScreenOptions,
+  ) {
+    this.firstPrompt = this.startShell();
+    terminal.onData((keys) => this.sendKeys(keys));
+    terminal.onResize(() => this.sendSize());
+  }
+
+  isFullScreen(): boolean {
+    return this.socket !== undefined && this.terminal.buffer.active.type === "alternate";
+  }
+
+  isBusy(): boolean {
+    return this.socket !== undefined && this.marksPrompt && !this.terminal.modes.bracketedPasteMode;
+  }
+
+  paste(text: string): void {
+    if (!this.socket) this.firstPrompt = this.startShell();
+    if (!text) return;
+    void this.firstPrompt.then(() => {
+      if (this.hasPasted) this.send({ keys: DELETE_LINE });
+      this.terminal.paste(text);
+      this.hasPasted = true;
+    });
+  }
+
+  close(): void {
+    if (!this.socket) return;
+    this.socket.onclose = null;
+    this.socket.onmessage = null;
+    this.socket.close();
+  }
+
+  /**
+   * Starts a shell, and resolves when its first output is displayed, which is taken to be the prompt. Wait for that
+   * before pasting, or the pasted text would run immediately.
+   */
+  private startShell(): Promise<void> {
+    const { terminal } = this;
+    const { connect, texts } = this.options;
+    if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
+    const socket = connect();
+    this.socket = socket;
+    this.queued = [];
+
+    socket.onopen = () => {
+      this.sendSize();
+      for (const message of this.queued) this.send(message);
+    };
+    socket.onclose = () => {
+      this.socket = undefined;
+      terminal.write(`\r\n${texts().shellEnded}\r\n`);
+    };
+    return new Promise((resolve) => {
+      socket.onmessage = ({ data }: { data: string }) =>
+        terminal.write(data, () => {
+          this.marksPrompt ||= terminal.modes.bracketedPasteMode;
+          // Tell the server how much output has been displayed.
+          this.send({ read: data.length });
+          resolve();
+        });
+    });
+  }
+
+  private sendKeys(keys: string): void {
+    this.hasPasted = false;
+    if (!this.socket) {
+      this.firstPrompt = this.startShell();
+      // Forward only printable input, because a control key such as Ctrl-D would exit the new shell.
+      if (keys < " ") return;
+    }
+    this.send({ keys });
+  }
+
+  private sendSize(): void {
+    this.send({ columns: this.terminal.cols, rows: this.terminal.rows });
+  }
+
+  private send(message: TerminalMessage): void {
+    if (this.socket?.readyState === WebSocket.OPEN) this.socket.send(JSON.stringify(message));
+    else this.queued.push(message);
+  }
+}
+
+/** Opens a terminal in `element`, and starts a shell in it. */
+export function openScreen(element: HTMLElement, options: ScreenOptions): TerminalScreen {
+  const { texts, onInput } = options;
   const terminal = new Terminal({
-    // always dark, because programs choose their colours for a dark terminal
+    // The theme is always dark, because programs choose their colours for a dark terminal.
     theme: { background: "#111418", foreground: "#e6e9ed" },
     minimumContrastRatio: 4.5,
     fontFamily: "ui-monospace, monospace",
@@ -64,101 +165,43 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   terminal.loadAddon(fit);
   terminal.open(element);
   terminal.textarea?.setAttribute("aria-label", texts().terminal);
+
   // Tab goes to the shell, so let Shift+Tab move the focus out of the terminal.
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   acceptInsertedText(terminal);
   // Detect user input through DOM events. xterm's `onData` is unsuitable, because it also fires for the terminal's
   // automatic replies to the shell.
   for (const type of ["keydown", "input", "paste"]) element.addEventListener(type, onInput, { capture: true });
+
   const refit = (): void => {
     if (!element.hidden) fit.fit();
   };
   refit();
+  const shell = new TerminalShellLink(terminal, options);
 
-  let shellSocket: WebSocket | undefined;
-  /**
-   * Whether the shell marks its prompt by enabling bracketed paste. Most shells do, and disable it while a command
-   * runs.
-   */
-  let marksPrompt = false;
-  /** Whether the last input came from `paste`, and is therefore still at the prompt. */
-  let hasPasted = false;
-  /** Input that is buffered until the shell connects. */
-  let queued: TerminalMessage[] = [];
-  function send(message: TerminalMessage): void {
-    if (shellSocket?.readyState === WebSocket.OPEN) shellSocket.send(JSON.stringify(message));
-    else queued.push(message);
-  }
-  const sendSize = (): void => send({ columns: terminal.cols, rows: terminal.rows });
-
-  /**
-   * Starts a shell, and resolves when its first output is displayed, which is taken to be the prompt. Wait for that
-   * before pasting, or the pasted text would run immediately.
-   */
-  function startShell(): Promise<void> {
-    if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
-    const socket = connect();
-    shellSocket = socket;
-    queued = [];
-    socket.onopen = () => {
-      sendSize();
-      for (const message of queued) send(message);
-    };
-    socket.onclose = () => {
-      shellSocket = undefined;
-      terminal.write(`\r\n${texts().shellEnded}\r\n`);
-    };
-    return new Promise((resolve) => {
-      socket.onmessage = ({ data }: { data: string }) =>
-        terminal.write(data, () => {
-          marksPrompt ||= terminal.modes.bracketedPasteMode;
-          send({ read: data.length });
-          resolve();
-        });
-    });
-  }
-  let firstPrompt = startShell();
-  terminal.onData((keys) => {
-    hasPasted = false;
-    if (shellSocket) return send({ keys });
-    firstPrompt = startShell();
-    // Forward only printable input, because a control key such as Ctrl-D would exit the new shell.
-    if (keys >= " ") send({ keys });
-  });
-  function insert(text: string): void {
-    if (hasPasted) send({ keys: DELETE_LINE });
-    terminal.paste(text);
-    hasPasted = true;
-  }
-  const isFullScreen = (): boolean => shellSocket !== undefined && terminal.buffer.active.type === "alternate";
   // Ask for confirmation before closing the page while an editor is open. Ctrl-W means search in nano, but closes the
   // browser tab.
   const protectEditor = (event: Event): void => {
-    if (isFullScreen()) event.preventDefault();
+    if (shell.isFullScreen()) event.preventDefault();
   };
   addEventListener("beforeunload", protectEditor);
-  terminal.onResize(sendSize);
   const resizeObserver = new ResizeObserver(refit);
   resizeObserver.observe(element);
+
   return {
     paste(text) {
-      if (!shellSocket) firstPrompt = startShell();
-      if (text) void firstPrompt.then(() => insert(text));
+      shell.paste(text);
       terminal.focus();
       // On a phone, the terminal may be off screen when the user taps a button that pastes into it.
       element.scrollIntoView({ block: "nearest" });
     },
-    isFullScreen,
-    isBusy: () => shellSocket !== undefined && marksPrompt && !terminal.modes.bracketedPasteMode,
+    isFullScreen: () => shell.isFullScreen(),
+    isBusy: () => shell.isBusy(),
     focus: () => terminal.focus(),
     close() {
       resizeObserver.disconnect();
       removeEventListener("beforeunload", protectEditor);
-      if (shellSocket) {
-        shellSocket.onclose = null;
-        shellSocket.onmessage = null;
-        shellSocket.close();
-      }
+      shell.close();
       terminal.dispose();
     },
   };

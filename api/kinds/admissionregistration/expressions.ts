@@ -57,29 +57,31 @@ export class Expressions {
 
   /** Adds a variable for the expressions that are compiled after it. */
   addVariable(name: string, text: string): void {
-    const [expression, type] = this.#compileWithType(text, {});
+    const { expression, type } = this.#compileWithType(text, {});
     this.#types.set(name, type);
     this.#variables.set(name, expression);
   }
 
   /** Compiles an expression. `overrides` changes which variables it may use. */
   compile(text: string, overrides: AdmissionVariables = {}): PolicyExpression {
-    return this.#compileWithType(text, overrides)[0];
+    return this.#compileWithType(text, overrides).expression;
   }
 
-  #compileWithType(text: string, overrides: AdmissionVariables): [PolicyExpression, Type] {
-    const checked = admissionEnvironment({
+  #compileWithType(text: string, overrides: AdmissionVariables): { expression: PolicyExpression; type: Type } {
+    const failed = (error: string): PolicyExpression => ({ text, program: { error } });
+    const environment = admissionEnvironment({
       authorizer: true,
       ...this.available,
       ...overrides,
       variables: this.#types,
-    }).compile(text);
-    if ("error" in checked) return [{ text, program: { error: `compilation failed: ${checked.error}` } }, DYN];
+    });
+    const checked = environment.compile(text);
+    if ("error" in checked) return { expression: failed(`compilation failed: ${checked.error}`), type: DYN };
+
     const program = programOf(checked);
-    return [
-      { text, program: "error" in program ? { error: `program instantiation failed: ${program.error}` } : program },
-      variableType(checked.type),
-    ];
+    const expression =
+      "error" in program ? failed(`program instantiation failed: ${program.error}`) : { text, program };
+    return { expression, type: variableType(checked.type) };
   }
 
   /** Begins a round of evaluations that share one cost budget. Variable values from earlier rounds are not reused. */
@@ -101,7 +103,8 @@ class CompositedVariables extends CelMap {
   }
 
   /**
-   * Evaluates a variable on first use. An error is returned as a value, so that the calling expression can ignore it, as `true || error` does.
+   * Evaluates a variable on first use. An error is returned as a value, so that the calling expression can ignore it,
+   * as `true || error` does.
    */
   override get(name: CelValue): CelValue | undefined {
     const cached = super.get(name);

@@ -60,10 +60,20 @@ function userText({ name, uid, groups, extra }: AdmissionRequestAttributes["user
  * result contains everything that can affect the response.
  */
 export const admissionRequestText = (request: AdmissionRequestAttributes): string =>
-  `"kind":${typeText(request.kind)},"resource":${resourceText(request.resource)},${optionalField("subResource", request.subresource)}` +
-  `"requestKind":${typeText(request.requestKind)},"requestResource":${resourceText(request.requestResource)},${optionalField("requestSubResource", request.subresource)}` +
-  `${optionalField("name", request.name)}${optionalField("namespace", request.namespace)}"operation":${goJson(request.operation)},"userInfo":${userText(request.user)},` +
-  `"object":${request.object ?? "null"},"oldObject":${request.old ?? "null"},"dryRun":${request.dryRun},"options":${request.options ?? "null"}`;
+  `"kind":${typeText(request.kind)},` +
+  `"resource":${resourceText(request.resource)},` +
+  optionalField("subResource", request.subresource) +
+  `"requestKind":${typeText(request.requestKind)},` +
+  `"requestResource":${resourceText(request.requestResource)},` +
+  optionalField("requestSubResource", request.subresource) +
+  optionalField("name", request.name) +
+  optionalField("namespace", request.namespace) +
+  `"operation":${goJson(request.operation)},` +
+  `"userInfo":${userText(request.user)},` +
+  `"object":${request.object ?? "null"},` +
+  `"oldObject":${request.old ?? "null"},` +
+  `"dryRun":${request.dryRun},` +
+  `"options":${request.options ?? "null"}`;
 
 export const reviewText = (version: ReviewVersion, uid: string, request: string): string =>
   `{"kind":"${KIND}","apiVersion":"${ADMISSION_GROUP}/${version}","request":{"uid":${goJson(uid)},${request}}}\n`;
@@ -105,6 +115,7 @@ function verifyAdmissionResponse(
   const expected = `${ADMISSION_GROUP}/v1`;
   if (kind !== KIND || apiVersion !== expected)
     return `expected webhook response of ${kindText(expected, KIND)}, got ${kindText(apiVersion, kind)}`;
+
   if (!mutating) {
     if (patch !== "") return "validating webhook may not return response.patch";
     return patchType === undefined ? undefined : "validating webhook may not return response.patchType";
@@ -125,9 +136,11 @@ export function readAdmissionResponse(
   if (!response) return { fault: "webhook response was absent" };
   const error = version === "v1" ? verifyAdmissionResponse(review, uid, mutating) : undefined;
   if (error !== undefined) return { fault: error };
+
   const { allowed = false, status, patch = "", patchType = "", auditAnnotations = {}, warnings = [] } = response;
   const patchText = mutating ? Buffer.from(patch, "base64").toString("utf8") : "";
   // In v1beta1, any patch is taken to be a JSON patch.
-  const type = version === "v1" ? patchType : patchText && "JSONPatch";
+  const impliedType = patchText === "" ? "" : "JSONPatch";
+  const type = version === "v1" ? patchType : impliedType;
   return { allowed, result: status, patch: patchText, patchType: type, auditAnnotations, warnings };
 }

@@ -75,24 +75,23 @@ function validateWebhook(
     errors.push(...validateRuleWithOperations(rule, `${path}.rules[${i}]`));
   errors.push(...oneOf(webhook.failurePolicy, FAILURE_POLICIES, `${path}.failurePolicy`, false));
   errors.push(...oneOf(webhook.matchPolicy, MATCH_POLICIES, `${path}.matchPolicy`, false));
+
   const sideEffects = strictness.requiresNoSideEffects ? NO_SIDE_EFFECTS : SIDE_EFFECTS;
   if (webhook.sideEffects === undefined || webhook.sideEffects === null)
     errors.push(required(`${path}.sideEffects`, `must specify one of ${sideEffects.join(", ")}`));
   else if (!sideEffects.includes(webhook.sideEffects))
     errors.push(notSupported(`${path}.sideEffects`, webhook.sideEffects, sideEffects));
+
   const { timeoutSeconds } = webhook;
   if (typeof timeoutSeconds === "number" && (timeoutSeconds > 30 || timeoutSeconds < 1))
     errors.push(
       invalid(`${path}.timeoutSeconds`, timeoutSeconds, "the timeout value must be between 1 and 30 seconds"),
     );
-  for (const name of ["namespaceSelector", "objectSelector"] as const)
-    errors.push(
-      ...validateLabelSelector(
-        webhook[name],
-        { allowInvalidLabelValueInSelector: strictness.allowsInvalidSelectors },
-        `${path}.${name}`,
-      ),
-    );
+
+  const selectorOptions = { allowInvalidLabelValueInSelector: strictness.allowsInvalidSelectors };
+  errors.push(...validateLabelSelector(webhook.namespaceSelector, selectorOptions, `${path}.namespaceSelector`));
+  errors.push(...validateLabelSelector(webhook.objectSelector, selectorOptions, `${path}.objectSelector`));
+
   if (mutating)
     errors.push(...oneOf(webhook.reinvocationPolicy, REINVOCATION_POLICIES, `${path}.reinvocationPolicy`, false));
   errors.push(...validateWebhookClient(webhook.clientConfig ?? {}, `${path}.clientConfig`));

@@ -19,7 +19,7 @@ const CONTROLLER_MANAGER = user("system:kube-controller-manager");
 const SCHEDULER = user("system:kube-scheduler");
 
 type FlowSchemaRules = NonNullable<FlowSchemaSpec["rules"]>;
-const resourceRule = (verbs: string[], apiGroup: string, names: string[], clusterScope = false) => ({
+const resourceRule = (verbs: string[], apiGroup: string, names: string[], { clusterScope = false } = {}) => ({
   verbs,
   apiGroups: [apiGroup],
   resources: names,
@@ -29,15 +29,17 @@ const resourceRule = (verbs: string[], apiGroup: string, names: string[], cluste
 const matchAllRequests = (...subjects: Subject[]): FlowSchemaRules => [
   {
     subjects,
-    resourceRules: [resourceRule(["*"], "*", ["*"], true)],
+    resourceRules: [resourceRule(["*"], "*", ["*"], { clusterScope: true })],
     nonResourceRules: [{ verbs: ["*"], nonResourceURLs: ["*"] }],
   },
 ];
 
+const NO_DISTINGUISHER = "";
+
 function flowSchemaSpec(
   priorityLevel: string,
   matchingPrecedence: number,
-  method: "" | "ByUser" | "ByNamespace",
+  method: typeof NO_DISTINGUISHER | "ByUser" | "ByNamespace",
   rules: FlowSchemaRules,
 ): FlowSchemaSpec {
   return {
@@ -48,33 +50,41 @@ function flowSchemaSpec(
   };
 }
 
-function limitedLevel(
-  nominalConcurrencyShares: number,
-  lendablePercent: number,
-  queues?: number,
-  handSize?: number,
-): PriorityLevelConfigurationSpec {
+interface LimitedLevelSettings {
+  readonly shares: number;
+  readonly lendablePercent: number;
+  /** Without queues, the level rejects the requests that exceed its limit. */
+  readonly queues?: number;
+  readonly handSize?: number;
+}
+
+function limitedLevel({
+  shares,
+  lendablePercent,
+  queues,
+  handSize,
+}: LimitedLevelSettings): PriorityLevelConfigurationSpec {
   const limitResponse =
     queues && handSize ? { type: "Queue", queuing: { queues, handSize, queueLengthLimit: 50 } } : { type: "Reject" };
-  return { type: "Limited", limited: { nominalConcurrencyShares, limitResponse, lendablePercent } };
+  return { type: "Limited", limited: { nominalConcurrencyShares: shares, limitResponse, lendablePercent } };
 }
 
 export const MANDATORY_LEVELS: Readonly<Record<string, PriorityLevelConfigurationSpec>> = {
-  "catch-all": limitedLevel(5, 0),
+  "catch-all": limitedLevel({ shares: 5, lendablePercent: 0 }),
   exempt: { type: "Exempt", exempt: { nominalConcurrencyShares: 0, lendablePercent: 0 } },
 };
 
 export const SUGGESTED_LEVELS: Readonly<Record<string, PriorityLevelConfigurationSpec>> = {
-  system: limitedLevel(30, 33, 64, 6),
-  "node-high": limitedLevel(40, 25, 64, 6),
-  "leader-election": limitedLevel(10, 0, 16, 4),
-  "workload-high": limitedLevel(40, 50, 128, 6),
-  "workload-low": limitedLevel(100, 90, 128, 6),
-  "global-default": limitedLevel(20, 50, 128, 6),
+  system: limitedLevel({ shares: 30, lendablePercent: 33, queues: 64, handSize: 6 }),
+  "node-high": limitedLevel({ shares: 40, lendablePercent: 25, queues: 64, handSize: 6 }),
+  "leader-election": limitedLevel({ shares: 10, lendablePercent: 0, queues: 16, handSize: 4 }),
+  "workload-high": limitedLevel({ shares: 40, lendablePercent: 50, queues: 128, handSize: 6 }),
+  "workload-low": limitedLevel({ shares: 100, lendablePercent: 90, queues: 128, handSize: 6 }),
+  "global-default": limitedLevel({ shares: 20, lendablePercent: 50, queues: 128, handSize: 6 }),
 };
 
 export const MANDATORY_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
-  exempt: flowSchemaSpec("exempt", 1, "", matchAllRequests(group("system:masters"))),
+  exempt: flowSchemaSpec("exempt", 1, NO_DISTINGUISHER, matchAllRequests(group("system:masters"))),
   "catch-all": flowSchemaSpec("catch-all", 10000, "ByUser", matchAllRequests(...ALL_USERS)),
 };
 
@@ -84,12 +94,12 @@ export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
     {
       subjects: [group("system:nodes")],
       resourceRules: [
-        resourceRule(["*"], "", ["nodes", "nodes/status"], true),
+        resourceRule(["*"], "", ["nodes", "nodes/status"], { clusterScope: true }),
         resourceRule(["*"], "coordination.k8s.io", ["leases"]),
       ],
     },
   ]),
-  probes: flowSchemaSpec("exempt", 2, "", [
+  probes: flowSchemaSpec("exempt", 2, NO_DISTINGUISHER, [
     { subjects: ALL_USERS, nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }] },
   ]),
   "system-leader-election": flowSchemaSpec("leader-election", 100, "ByUser", [

@@ -22,30 +22,36 @@ let lastContainerId = 0;
 /** Matches a stack frame in mockube's own code. */
 const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
+/** Whether a stack trace has a frame in a file, which it may name by URL or by path. */
+const hasFrameIn = (stack: string, url: string): boolean =>
+  stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
+
+/** Selects the containers that may have thrown an error whose stack trace names no container. */
+function guessCulprits(stack: string, runningUrls: string[]): string[] {
+  // A CommonJS module is shared by all containers of its image, so its stack frames name only the file.
+  const matchedByFile = runningUrls.filter((url) => hasFrameIn(stack, url.replace(/\?.*/, "")));
+  if (matchedByFile.length > 0) return matchedByFile;
+  // An error from a module's dependency may name neither the module nor mockube. In that case, fail all running
+  // containers.
+  return MOCKUBE_FRAME.test(stack) ? [] : runningUrls;
+}
+
 /**
  * Attributes an uncaught error to containers by its stack trace, and fails them. Returns false if the error did not
  * come from a container.
  */
 export function endFailedContainer(error: unknown): boolean {
   const stack = error instanceof Error ? String(error.stack) : "";
-  const isInStack = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
   const runningUrls = [...failByModuleUrl.keys()];
   const matchedByContainer = runningUrls.filter((url) => stack.includes(`${url}:`));
   // Ignore an error from a container that has already exited, such as one thrown by a `pod.signal` listener.
   if (matchedByContainer.length === 0 && [...moduleFileUrls].some((file) => stack.includes(`${file}?container=`)))
     return true;
-  // Otherwise, match by file alone. A CommonJS module is shared by all containers of its image, so its stack frames
-  // identify no container.
-  const matchedUrls =
-    matchedByContainer.length > 0
-      ? matchedByContainer
-      : runningUrls.filter((url) => isInStack(url.replace(/\?.*/, "")));
-  // An error from a module's dependency may name neither the module nor mockube. In that case, fail all running
-  // containers.
-  const culprits = matchedUrls.length > 0 || MOCKUBE_FRAME.test(stack) ? matchedUrls : runningUrls;
+
+  const culprits = matchedByContainer.length > 0 ? matchedByContainer : guessCulprits(stack, runningUrls);
   for (const url of culprits) failByModuleUrl.get(url)?.(error);
   // The error also counts as handled if it came from a module that has no running container.
-  return culprits.length > 0 || [...moduleFileUrls].some(isInStack);
+  return culprits.length > 0 || [...moduleFileUrls].some((file) => hasFrameIn(stack, file));
 }
 
 const isWebProgram = (value: unknown): value is WebProgram =>
@@ -62,9 +68,11 @@ function createModuleProgram(file: string): PodProgram {
     const run = async () => {
       const { default: exported } = (await load(url)) as { readonly default?: unknown };
       if (typeof exported === "function") return (exported as PodProgram)(process, pod);
-      // Import the wrapper lazily, so that it does not slow down `--help`.
-      if (isWebProgram(exported))
-        return (await import("../../../containers/own/run.js")).wrapWebProgram(exported)(process, pod);
+      if (isWebProgram(exported)) {
+        // Import the wrapper lazily, so that it does not slow down `--help`.
+        const { wrapWebProgram } = await import("../../../containers/own/run.js");
+        return wrapWebProgram(exported)(process, pod);
+      }
       throw new TypeError(
         `the default export of ${fileURLToPath(file)} is neither a function nor an object with a fetch function`,
       );

@@ -14,6 +14,7 @@ import { normalizeHost } from "../../identity/certificate-names.js";
 import { parseServiceOverrides } from "../../network/service-overrides.js";
 import type { FlagValueType, ValueSchema } from "./types.js";
 
+const MAX_PORT = 65535;
 const STRING: ValueSchema = { type: "string" };
 const mapOf = (additionalProperties: ValueSchema): ValueSchema => ({ type: "object", additionalProperties });
 
@@ -51,7 +52,7 @@ export const integer = (maximum: number): FlagValueType => ({
   schema: { type: "integer", minimum: 0, maximum },
   parse: (text) => parseInteger(text, maximum),
 });
-export const port = integer(65535);
+export const port = integer(MAX_PORT);
 
 /** Creates the type of a repeatable flag, whose arguments accumulate in a list. */
 export const repeated = (
@@ -105,11 +106,13 @@ export const serviceRange: FlagValueType = {
   schema: STRING,
   parse(text) {
     const cidr = parseCIDRSloppy(text);
-    if (cidr?.bits === 32 && cidr.prefix <= MAX_SERVICE_PREFIX) return cidrText(cidr);
+    const isIPv4 = cidr?.bits === 32;
+    if (isIPv4 && cidr.prefix <= MAX_SERVICE_PREFIX) return cidrText(cidr);
     throw new Error("must be an IPv4 CIDR with at least 16 addresses, such as 10.96.0.0/16.");
   },
 };
 
+/** Maps image names to the URLs of modules. If the value comes from a config file, `folder` is that file's folder. */
 export const imageModules: FlagValueType = {
   schema: mapOf(STRING),
   parse(text, previous?: object, folder?: string) {
@@ -131,7 +134,7 @@ export const extraDnsPorts: FlagValueType = {
       if (!PODS_MODES.some((known) => known === mode) || modePort === undefined)
         throw new Error(`expected MODE=PORT, with ${PODS_MODES.join(", ")} for MODE.`);
       if (mode in ports) throw new Error(`${mode} is given twice.`);
-      ports[mode] = parseInteger(modePort, 65535);
+      ports[mode] = parseInteger(modePort, MAX_PORT);
     }
     return ports;
   },
@@ -144,6 +147,7 @@ export const serviceAddresses: FlagValueType = {
     if (address === undefined || extraParts.length > 0)
       throw new Error("expected NAME.NAMESPACE=HOST:PORT, such as webhook.default=127.0.0.1:9443.");
     if (Object.hasOwn(previous, name)) throw new Error(`${name} is given twice.`);
+    // The entry is parsed only to validate it.
     parseServiceOverrides({ [name]: address });
     return { ...previous, [name]: address };
   },

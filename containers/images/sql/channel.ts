@@ -25,6 +25,7 @@ export interface SqlReply {
   readonly notice?: string;
   /** The kind of statement, such as `INSERT` or `CREATE TABLE`. */
   readonly tag?: string;
+  /** The columns of the result. `isRequired` means NOT NULL. */
   readonly columns?: readonly { readonly name: string; readonly isNumber?: boolean; readonly isRequired?: boolean }[];
   readonly rows?: readonly (readonly (string | null)[])[];
   /** The number of rows that the statement changed. */
@@ -36,7 +37,9 @@ export interface SqlReply {
   /** The line above the table in the output of a psql command such as `\d`. `footer` has the lines below it. */
   readonly title?: string;
   readonly footer?: readonly string[];
+  /** The session's current database after the statement. */
   readonly database?: string;
+  /** The state of the session's transaction after the statement. Absent outside a transaction. */
   readonly transaction?: "open" | "failed";
   /** Only in the response to a login. */
   readonly server?: { readonly version: string; readonly isSuperuser: boolean; readonly uptime: number };
@@ -50,12 +53,14 @@ export const tableReply = (names: readonly string[], rows: SqlReply["rows"]): Sq
 /** Answers a query such as `SELECT 1` without SQLite. Returns undefined for any other statement. */
 export function selectNumber(sql: string, isPostgres: boolean): SqlReply | undefined {
   const [, number] = /^select\s+(0|[1-9]\d*);?$/i.exec(sql.trim()) ?? [];
+  if (number === undefined) return undefined;
   const columns = [{ name: isPostgres ? "?column?" : number, isNumber: true, isRequired: true }];
-  return number === undefined ? undefined : { tag: "SELECT", columns, rows: [[number]] };
+  return { tag: "SELECT", columns, rows: [[number]] };
 }
 
 /** Part of a server's first message. Real clients print it as an error. */
 export const GREETING = "the wire protocol is not simulated by mockube: use the command-line client in a pod";
+const MAX_GREETING_LENGTH = 1000;
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 /** How long a client waits for the greeting before concluding that the server is another program. */
 const GREETING_TIMEOUT_MS = 1000;
@@ -93,7 +98,7 @@ export class SqlChannel {
     const line = `${JSON.stringify(message)}\n`;
     this.memory.resize(line.length);
     await this.connection.output.write(line).catch((error) => {
-      // the next read reports the end of the connection
+      // Ignore a write to a broken connection. The next read reports that the connection has ended.
       if (!(error instanceof SystemError)) throw error;
     });
   }
@@ -107,10 +112,12 @@ export class SqlChannel {
   async login(login: SqlLogin): Promise<SqlReply> {
     const cancelTimeout = this.process.after(GREETING_TIMEOUT_MS, () => this.close());
     await this.send(login);
-    const greeting = await takeLine(this.connection.input, 1000).finally(cancelTimeout);
+    const greeting = await takeLine(this.connection.input, MAX_GREETING_LENGTH).finally(cancelTimeout);
     this.isForeign = !greeting?.includes(GREETING);
-    const connectionLostReply = { error: { code: "2013 (HY000)", message: "Lost connection to the server" } };
-    return this.isForeign ? {} : ((await this.receive<SqlReply>()) ?? connectionLostReply);
+    if (this.isForeign) return {};
+
+    const reply = await this.receive<SqlReply>();
+    return reply ?? { error: { code: "2013 (HY000)", message: "Lost connection to the server" } };
   }
 
   /** Sends a statement. Returns its reply, or undefined if the connection is lost. */
@@ -143,7 +150,7 @@ export async function dialSql(
   timeoutSeconds = CONNECT_TIMEOUT_SECONDS,
 ): Promise<SqlChannel | SqlDialFailure> {
   let failure: SqlDialFailure = {};
-  for (const address of await resolveAddresses(process, host))
+  for (const address of await resolveAddresses(process, host)) {
     try {
       return new SqlChannel(process, await openConnection(process, address, port), address);
     } catch (error) {
@@ -151,6 +158,7 @@ export async function dialSql(
       failure = { address, isTimeout: error.code === "ETIMEDOUT" };
       if (failure.isTimeout) await process.sleep(timeoutSeconds * 1000);
     }
+  }
   return failure;
 }
 

@@ -39,7 +39,9 @@ export const roundDecimal = (value: string | number | bigint, scale: number): st
 
 /** Rounds down to an integer if `direction` is -1, and up if it is 1. */
 export function roundToward({ digits, scale }: SqlDecimal, direction: bigint): bigint {
-  const [whole, fraction] = [digits / powerOfTen(scale), digits % powerOfTen(scale)];
+  const whole = digits / powerOfTen(scale);
+  const fraction = digits % powerOfTen(scale);
+  // The division truncates toward zero, which is the wrong way if the fraction has the same sign as `direction`.
   return fraction * direction > 0n ? whole + direction : whole;
 }
 
@@ -52,26 +54,44 @@ function leadingDigit({ digits, scale }: SqlDecimal): { weight: number; value: n
   // The power of ten of the first decimal digit. Four decimal digits make one digit in base 10,000.
   const exponent = digits === 0n ? 0 : text.length - scale - 1;
   const weight = Math.floor(exponent / 4);
-  return { weight, value: Number(text.padEnd(4, "0").slice(0, exponent - 4 * weight + 1)) };
+  const decimalDigitCount = exponent - 4 * weight + 1;
+  return { weight, value: Number(text.padEnd(4, "0").slice(0, decimalDigitCount)) };
 }
 
-function divide(a: SqlDecimal, b: SqlDecimal, isPostgres: boolean): SqlDecimal {
-  const truncatedQuotient = (scale: number) => ({ digits: rescale(a, scale + b.scale).digits / b.digits, scale });
-  if (isPostgres) {
-    // The quotient gets at least 16 significant digits. Source: select_div_scale in numeric.c.
-    const [dividend, divisor] = [leadingDigit(a), leadingDigit(b)];
-    const weight = dividend.weight - divisor.weight - Number(dividend.value <= divisor.value);
-    const scale = Math.max(16 - 4 * weight, a.scale, b.scale);
-    return rescale(truncatedQuotient(scale + 1), scale);
-  }
-  // MySQL computes the fraction in whole groups of nine digits, so it has more digits than it shows. The 4 is the
-  // default of div_precision_increment. Source: do_div_mod in decimal.c.
-  const groupCount = (scale: number): number => Math.ceil(scale / 9);
-  return truncatedQuotient(9 * Math.max(groupCount(a.scale) + groupCount(b.scale), groupCount(a.scale + b.scale + 4)));
+/** Computes `a / b` with `scale` digits after the point, without rounding. */
+function truncatedQuotient(a: SqlDecimal, b: SqlDecimal, scale: number): SqlDecimal {
+  return { digits: rescale(a, scale + b.scale).digits / b.digits, scale };
+}
+
+/** The quotient gets at least 16 significant digits. Source: select_div_scale in numeric.c. */
+function divideAsPostgres(a: SqlDecimal, b: SqlDecimal): SqlDecimal {
+  const dividend = leadingDigit(a);
+  const divisor = leadingDigit(b);
+  let quotientWeight = dividend.weight - divisor.weight;
+  if (dividend.value <= divisor.value) quotientWeight--;
+
+  const scale = Math.max(16 - 4 * quotientWeight, a.scale, b.scale);
+  // Compute one extra digit, and round it away.
+  return rescale(truncatedQuotient(a, b, scale + 1), scale);
+}
+
+const MYSQL_DIGITS_PER_GROUP = 9;
+/** The default of MySQL's `div_precision_increment`. */
+const DIV_PRECISION_INCREMENT = 4;
+
+/**
+ * MySQL computes the fraction in whole groups of digits, so the quotient has more digits than MySQL shows. Source:
+ * do_div_mod in decimal.c.
+ */
+function divideAsMysql(a: SqlDecimal, b: SqlDecimal): SqlDecimal {
+  const groupsFor = (scale: number): number => Math.ceil(scale / MYSQL_DIGITS_PER_GROUP);
+  const operandGroups = groupsFor(a.scale) + groupsFor(b.scale);
+  const minGroups = groupsFor(a.scale + b.scale + DIV_PRECISION_INCREMENT);
+  return truncatedQuotient(a, b, MYSQL_DIGITS_PER_GROUP * Math.max(operandGroups, minGroups));
 }
 
 export function calculateDecimal(a: SqlDecimal, operator: string, b: SqlDecimal, isPostgres: boolean): SqlDecimal {
-  if (operator === "/") return divide(a, b, isPostgres);
+  if (operator === "/") return isPostgres ? divideAsPostgres(a, b) : divideAsMysql(a, b);
   if (operator === "*") return { digits: a.digits * b.digits, scale: a.scale + b.scale };
   const scale = Math.max(a.scale, b.scale);
   return { digits: calculateInteger(rescale(a, scale).digits, operator, rescale(b, scale).digits), scale };

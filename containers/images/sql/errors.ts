@@ -86,10 +86,14 @@ const MESSAGES = {
   setInTransaction: "1694 HY000 Cannot modify @@session.$1 inside a transaction|",
 } as const;
 
+/** Captures the four parts of an entry of `MESSAGES`. */
+const MESSAGE_PARTS = /^(\d+) (\w+) (.*)\|(.*)$/s;
+
 export type SqlErrorKind = keyof typeof MESSAGES;
 
 /** An error as a client receives it. */
 export interface SqlFailure {
+  /** MySQL's error number and SQLSTATE, such as `1064 (42000)`. */
   readonly code: string;
   readonly message: string;
   /** The position in the statement, which psql marks. */
@@ -97,7 +101,9 @@ export interface SqlFailure {
 }
 
 export class SqlError extends Error {
+  /** The values of `$1`, `$2` and so on in the message. */
   readonly values: readonly (string | number)[];
+  /** The position of the error in the statement. */
   at: number | undefined;
 
   constructor(
@@ -115,9 +121,7 @@ export class SqlError extends Error {
 
   /** Formats the error for a client of MySQL or PostgreSQL. Each inserted value is cut to 200 characters. */
   describe(isPostgres: boolean): SqlFailure {
-    const [, number, state, mysqlTemplate, postgresTemplate] = /^(\d+) (\w+) (.*)\|(.*)$/s.exec(
-      MESSAGES[this.kind],
-    ) as string[];
+    const [, number, state, mysqlTemplate, postgresTemplate] = MESSAGE_PARTS.exec(MESSAGES[this.kind]) as string[];
     const template = isPostgres ? postgresTemplate : mysqlTemplate;
     const message = template.replace(/\$(\d)/g, (_, n) => String(this.values[n - 1]).slice(0, 200));
     return { code: `${number} (${state})`, message, at: this.at };

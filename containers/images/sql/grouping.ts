@@ -10,6 +10,7 @@ export interface SqlDependency {
   readonly dependents: readonly string[];
 }
 
+/** Returns the translated SQL of a table's columns: those in `names`, or by default all of them. */
 const columnsOf = (source: SqlSource, names?: readonly string[]): string[] =>
   source.columns.filter(({ name }) => names?.includes(name) ?? true).map((column) => columnValue(source, column).sql);
 
@@ -22,27 +23,35 @@ export function addDependencies(scope: SqlScope, condition: SqlValue, preserved:
   const columnsIn = (sql: string, sources: readonly SqlSource[]): string[] =>
     sources.flatMap((source) => columnsOf(source)).filter((column) => sql.includes(column));
   const preservedColumns = columnsIn(condition.sql, preserved);
-  for (const sides of condition.equalities ?? [])
-    for (const [dependent, other] of [sides, sides.toReversed()])
+  for (const sides of condition.equalities ?? []) {
+    // In `a = b`, each side determines the other.
+    for (const [dependent, other] of [sides, sides.toReversed()]) {
       scope.dependencies.push({
         determinants: [...columnsIn(other, scope.sources), ...preservedColumns],
         dependents: [dependent],
       });
+    }
+  }
 }
 
 /** The columns that have one value in each group of `keys`. PostgreSQL derives them only from primary keys. */
 function determinedColumns({ scope, isPostgres }: SqlContext, keys: readonly SqlValue[]): Set<string> {
   const dependencies = isPostgres ? [] : [...scope.dependencies];
-  for (const source of scope.sources)
-    for (const key of isPostgres ? [source.primaryKey] : (source.uniqueKeys ?? []))
+  for (const source of scope.sources) {
+    const uniqueKeys = isPostgres ? [source.primaryKey] : (source.uniqueKeys ?? []);
+    for (const key of uniqueKeys) {
       if (key) dependencies.push({ determinants: columnsOf(source, key), dependents: columnsOf(source) });
+    }
+  }
+
   const determined = new Set(keys.map(({ sql }) => sql));
   // Repeat until no more columns are added.
-  for (let previousSize = -1; determined.size > previousSize; ) {
+  let previousSize: number;
+  do {
     previousSize = determined.size;
     const satisfied = dependencies.filter(({ determinants }) => determinants.every((sql) => determined.has(sql)));
     for (const column of satisfied.flatMap(({ dependents }) => dependents)) determined.add(column);
-  }
+  } while (determined.size > previousSize);
   return determined;
 }
 
@@ -54,23 +63,33 @@ export function needsTemporaryTable(context: SqlContext, keys: readonly SqlValue
   const [source, ...joined] = context.scope.sources;
   const constants = determinedColumns(context, []);
   if (keys.every((key) => isConstant(key) || constants.has(key.sql))) return false;
-  const isKey = (column: string): boolean => keys.some(({ sql }) => sql === column);
-  return joined.length > 0 || !source?.uniqueKeys?.some((names) => columnsOf(source, names).every(isKey));
+  if (joined.length > 0) return true;
+
+  const isGrouped = (column: string): boolean => keys.some(({ sql }) => sql === column);
+  const coversUniqueKey = source?.uniqueKeys?.some((names) => columnsOf(source, names).every(isGrouped));
+  return !coversUniqueKey;
 }
 
-/** The columns in whose order a real server stores a table. InnoDB uses a unique key if there is no primary key. */
+/**
+ * Returns the columns by which a real server orders the stored rows. InnoDB uses a unique key if there is no primary
+ * key.
+ */
 export function storageOrder({ isPostgres }: SqlContext, table: SqlSource): string[] {
   const key = table.primaryKey ?? table.uniqueKeys?.[0];
-  return (key && !isPostgres ? key : ["_rowid_"]).map((name) => `${quoteName(table.alias)}.${quoteName(name)}`);
+  const names = key && !isPostgres ? key : ["_rowid_"];
+  return names.map((name) => `${quoteName(table.alias)}.${quoteName(name)}`);
 }
 
 /** Rejects columns that are neither grouped nor aggregated. MariaDB and MySQL 5.6 allow them. */
 export function checkGrouping(context: SqlContext): void {
-  const { keys, hasAggregate, used, sources } = context.scope;
+  const { keys, hasAggregate, used: columnUses, sources } = context.scope;
   const { product, version } = context.tokens.dialect;
-  if (product === "MariaDB" || !isAtLeast(version, "5.7") || !(hasAggregate || keys.length > 0)) return;
+  if (product === "MariaDB" || !isAtLeast(version, "5.7")) return;
+  const isGroupedQuery = hasAggregate || keys.length > 0;
+  if (!isGroupedQuery) return;
+
   const determined = determinedColumns(context, keys);
-  for (const { source, value, at } of used) {
+  for (const { source, value, at } of columnUses) {
     if (determined.has(value.sql) || keys.some((key) => key.sql.includes(value.sql))) continue;
     const name = `${source.alias}.${value.name}`;
     if (product === "MySQL" && sources.some(({ isDerived }) => isDerived))
@@ -81,7 +100,7 @@ export function checkGrouping(context: SqlContext): void {
 
 /**
  * Rejects an ORDER BY key of a DISTINCT query if the key is not in the select list. MySQL also accepts an expression
- * that uses only selected columns.
+ * that uses only selected columns. `at` is the key's position in the statement.
  */
 export function checkDistinctOrder(context: SqlContext, key: SqlValue, columns: readonly SqlValue[], at: number): void {
   const { scope, tokens, isPostgres } = context;

@@ -34,14 +34,19 @@ const SETS_DEFAULT_SEARCH_PATH =
   /^alter (?:database|role|user) (\S+) set search_path (?:=|to) (?!(?:\$user ?, ?)?public\b)/;
 /** Captures a user variable that is assigned with SET, INTO or `:=`. */
 const ASSIGNS_VARIABLE = /(?:^set|into|,(?= @ \w+ =)|(?= @ \w+ :=)) (@ \w+)/g;
+/** Matches a user variable or `last_insert_id`. */
 const USES_SESSION_VALUE = /@ \w+|last_insert_id/g;
+/** Captures the column list of an INSERT. */
+const INSERT_COLUMNS = /^insert (?:ignore )?into \S+ \(([^)]*)\)/;
+
 const MAX_OUTLINE_TOKENS = 500;
+const MAX_OUTLINE_TOKEN_LENGTH = 64;
 
 /** Returns the start of a statement in lower case, without comments and quotes, and with one space between tokens. */
 function outline(sql: string, isPostgres: boolean): string {
   const words: string[] = [];
   for (const { kind, text } of tokenize(sql, isPostgres)) {
-    if (kind !== "comment" && text !== ";") words.push(text.slice(0, 64).replace(/["'`]/g, ""));
+    if (kind !== "comment" && text !== ";") words.push(text.slice(0, MAX_OUTLINE_TOKEN_LENGTH).replace(/["'`]/g, ""));
     if (words.length === MAX_OUTLINE_TOKENS) break;
   }
   return words.join(" ").replaceAll(" . ", ".").toLowerCase();
@@ -57,13 +62,14 @@ function qualifyTable({ database }: SqlSession, table: string): string {
  * if it contains the keyword DEFAULT.
  */
 function mayUseDefaults(sql: string, isPostgres: boolean, columns: readonly string[]): boolean {
-  const listed = /^insert (?:ignore )?into \S+ \(([^)]*)\)/.exec(outline(sql, isPostgres))?.[1].split(" ");
+  const listed = INSERT_COLUMNS.exec(outline(sql, isPostgres))?.[1].split(" ");
   if (listed && columns.some((column) => !listed.includes(column))) return true;
   return [...tokenize(sql, isPostgres)].some(({ text }) => /^default$/i.test(text));
 }
 
 /** The part of a session's state that differs from a real server's. */
 interface SessionDivergence {
+  /** Whether a real server would look up unqualified table names in a schema other than `public`. */
   isInOtherSchema: boolean;
   /** The depth of psql's `\if` blocks, whose conditions are unknown. */
   openConditions: number;
@@ -71,10 +77,25 @@ interface SessionDivergence {
   readonly staleValues: Set<string>;
 }
 
+function trackSearchPath(divergence: SessionDivergence, statement: string): void {
+  const schema = SETS_SEARCH_PATH.exec(statement)?.[1];
+  if (schema !== undefined) divergence.isInOtherSchema = schema !== "public" && schema !== "default";
+  if (/^reset (?:search_path|all)$/.test(statement)) divergence.isInOtherSchema = false;
+}
+
+/** Returns the user variables that a statement sets, and `last_insert_id` if it inserts rows. */
+function sessionValuesAssignedBy(statement: string): string[] {
+  const assignedValues = [...statement.matchAll(ASSIGNS_VARIABLE)].map(([, variable]) => variable);
+  if (/^(?:insert|replace) /.test(statement)) assignedValues.push("last_insert_id");
+  return assignedValues;
+}
+
+/** Runs the statements of a server's init scripts, and remembers what the skipped ones would have changed. */
 export class SqlInitialization {
   hasSkipped = false;
   /** The tables with skipped changes to their rows, and the scripts that did not run to their end. */
   readonly incompleteData = new Set<string>();
+  /** The tables for which a statement that matches `REPLACES_TABLE` was skipped. */
   private readonly replacedTables = new Set<string>();
   /** For each table, the columns whose new default was skipped. */
   private readonly staleDefaults = new Map<string, string[]>();
@@ -95,11 +116,9 @@ export class SqlInitialization {
     const { isPostgres } = session.server.dialect;
     const statement = outline(sql, isPostgres);
     const divergence = this.divergenceOf(session);
-    const schema = SETS_SEARCH_PATH.exec(statement)?.[1];
-    if (schema !== undefined) divergence.isInOtherSchema = schema !== "public" && schema !== "default";
-    if (/^reset (?:search_path|all)$/.test(statement)) divergence.isInOtherSchema = false;
-    const assignedValues = [...statement.matchAll(ASSIGNS_VARIABLE)].map(([, variable]) => variable);
-    if (/^(?:insert|replace) /.test(statement)) assignedValues.push("last_insert_id");
+    trackSearchPath(divergence, statement);
+    const assignedValues = sessionValuesAssignedBy(statement);
+
     try {
       this.assertUnaffected(session, statement, sql);
       const reply = await run();
@@ -127,11 +146,14 @@ export class SqlInitialization {
     if (openConditions > 0) fail("other", "it depends on a skipped \\if");
     const usedValues = statement.replace(ASSIGNS_VARIABLE, "").match(USES_SESSION_VALUE);
     if (usedValues?.some((name) => staleValues.has(name))) fail("other", "it needs a value from a skipped statement");
+
     const table = (CHANGES_ROWS.exec(statement) ?? DEFINES_TABLE.exec(statement))?.[1];
     if (!table) return;
     if (isInOtherSchema && !table.includes(".")) fail("other", `the search_path for ${table} was not set`);
     if (this.replacedTables.has(qualifyTable(session, table))) fail("other", `the definition of ${table} was skipped`);
-    const staleDefaults = CHANGES_ROWS.test(statement) && this.staleDefaults.get(qualifyTable(session, table));
+    if (!CHANGES_ROWS.test(statement)) return;
+
+    const staleDefaults = this.staleDefaults.get(qualifyTable(session, table));
     if (staleDefaults && mayUseDefaults(sql, session.server.dialect.isPostgres, staleDefaults))
       fail("other", `a default of ${table} was skipped`);
   }
@@ -142,14 +164,18 @@ export class SqlInitialization {
     if (statement.startsWith("\\ if ")) divergence.openConditions++;
     if (statement === "\\ endif") divergence.openConditions--;
     if (statement.startsWith("use ")) session.database = undefined;
+
     const changedTable = (CHANGES_ROWS.exec(statement) ?? CREATES_FROM_QUERY.exec(statement))?.[1];
     if (changedTable) this.incompleteData.add(qualifyTable(session, changedTable));
+
     const replacedTable = REPLACES_TABLE.exec(statement)?.[1];
     if (replacedTable && !divergence.isInOtherSchema) this.replacedTables.add(qualifyTable(session, replacedTable));
+
     for (const [, column] of statement.matchAll(CHANGES_DEFAULT)) {
       const table = qualifyTable(session, DEFINES_TABLE.exec(statement)?.[1] ?? "");
       this.staleDefaults.set(table, [...(this.staleDefaults.get(table) ?? []), column]);
     }
+
     const databaseOrRole = SETS_DEFAULT_SEARCH_PATH.exec(statement)?.[1];
     if (databaseOrRole) this.namesWithOtherSchema.add(databaseOrRole);
   }

@@ -15,6 +15,9 @@ import { type SqlSeed, SqlStore } from "./store.js";
 import type { SqlDialect, SqlTokens } from "./tokens.js";
 import type { SqlScalar } from "./types.js";
 
+/** The limit on a request's line of JSON, which contains the statement in escaped form. */
+const MAX_REQUEST_LENGTH = 8 * MAX_STATEMENT;
+
 /** The behavior that differs between MySQL and PostgreSQL. */
 export interface SqlFlavor {
   /** Sends the greeting. Returns false if the client speaks the real wire protocol. */
@@ -87,25 +90,31 @@ export class SqlServer {
 
   private async serveConnection(process: Process, stream: Duplex & SocketPeer): Promise<void> {
     const channel = new SqlChannel(process, stream);
-    const login = (await this.flavor.greet(channel)) && (await channel.receive<SqlLogin>(MAX_STATEMENT));
+    const isSimulatedClient = await this.flavor.greet(channel);
+    if (!isSimulatedClient) return;
+    const login = await channel.receive<SqlLogin>(MAX_STATEMENT);
     if (!login) return;
+
     const host = login.isSocket && isLoopback(stream.remoteAddress) ? "localhost" : stream.remoteAddress;
     let session: SqlSession;
     try {
       await this.store.openIfExists();
-      session = new SqlSession(this, process, this.flavor.authenticate(this, login, host), host, login.database);
+      const user = this.flavor.authenticate(this, login, host);
+      session = new SqlSession(this, process, user, host, login.database);
     } catch (error) {
       return channel.send(this.errorReply(error));
     }
+
     const uptime = Math.floor((process.now() - this.startedAt) / 1000);
     const server = { version: this.variables.get("version()"), isSuperuser: isGranted(session.user, "ALL"), uptime };
     try {
       await channel.send({ server, database: session.database });
       for (;;) {
-        const request = await channel.receive<{ sql?: string }>(8 * MAX_STATEMENT);
+        const request = await channel.receive<{ sql?: string }>(MAX_REQUEST_LENGTH);
         if (!request) return;
-        if (request.sql === undefined) await this.flavor.serve?.(session, channel, request);
-        else {
+        if (request.sql === undefined) {
+          await this.flavor.serve?.(session, channel, request);
+        } else {
           const reply = await this.execute(session, request.sql).catch((error) => this.errorReply(error));
           await channel.send({ ...reply, database: session.database, transaction: session.transaction });
         }
@@ -126,6 +135,7 @@ export class SqlServer {
   }
 }
 
+/** Converts an exception into the error that the client sees. Rethrows it if the process has ended. */
 function toSqlError(cause: unknown): SqlError {
   if (cause instanceof ProcessEnded) throw cause;
   if (cause instanceof SqlError) return cause;

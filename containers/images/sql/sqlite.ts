@@ -26,47 +26,46 @@ const fileSystems = new Map<number, ProcessFiles>();
 let lastFileSystemId = 0;
 let loading: Promise<Sqlite3Static> | undefined;
 
+/** Methods that SQLite calls. Names, files, buffers and results are passed as pointers into WebAssembly memory. */
+type SqliteVfsMethods = Record<string, (...args: number[]) => unknown>;
+
 /**
- * Registers a SQLite virtual file system (VFS) on top of container files. In its methods, names, files, buffers and
- * results are pointers into WebAssembly memory.
+ * Wraps methods so that they return a SQLite result code. The code is SQLITE_OK unless a method throws or returns a
+ * number.
  */
-function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
-  const handles = new Map<number, Handle>();
-  const resolveFileName = (name: number): readonly [ProcessFiles, string] => {
-    const text = wasm.cstrToJs(name) ?? "";
-    const files = fileSystems.get(Number.parseInt(text, 10));
-    if (!files) throw new SystemError("EBADF");
-    return [files, text.slice(text.indexOf("/"))];
-  };
+function withResultCodes(
+  { capi }: Sqlite3Static,
+  methods: SqliteVfsMethods,
+): Record<string, (...args: number[]) => number> {
+  const wrapped: Record<string, (...args: number[]) => number> = {};
+  for (const [name, method] of Object.entries(methods)) {
+    wrapped[name] = (...args) => {
+      try {
+        const code = method(...args);
+        return typeof code === "number" ? code : capi.SQLITE_OK;
+      } catch (error) {
+        return error instanceof SystemError && error.code === "ENOSPC" ? capi.SQLITE_FULL : capi.SQLITE_IOERR;
+      }
+    };
+  }
+  return wrapped;
+}
+
+/** Implements `sqlite3_io_methods`, the operations on an open file. */
+function createFileMethods({ capi, wasm }: Sqlite3Static, handles: Map<number, Handle>): SqliteVfsMethods {
   const seek = (file: number, position: number): Handle => {
     handles.get(file)?.seek(Number(position));
     return handles.get(file) as Handle;
   };
-  /** Wraps methods so that they return a SQLite result code: 0 unless they return a number, and an error code if they throw. */
-  const withResultCodes = (methods: Record<string, (...args: number[]) => unknown>) =>
-    Object.fromEntries(
-      Object.entries(methods).map(([name, method]) => [
-        name,
-        (...args: number[]) => {
-          try {
-            const code = method(...args);
-            return typeof code === "number" ? code : 0;
-          } catch (error) {
-            return error instanceof SystemError && error.code === "ENOSPC" ? capi.SQLITE_FULL : capi.SQLITE_IOERR;
-          }
-        },
-      ]),
-    );
   const noop = (): void => {};
-  const io = Object.assign(new capi.sqlite3_io_methods(), { $iVersion: 1 });
-  const fileMethods = withResultCodes({
+  return {
     xRead(file, buffer, length, position) {
       const bytes = seek(file, position).read(length);
-      wasm
-        .heap8u()
-        .fill(0, buffer, buffer + length)
-        .set(bytes, buffer);
-      return bytes.length < length && capi.SQLITE_IOERR_SHORT_READ;
+      // SQLite requires the rest of the buffer to be zero after a short read.
+      const heap = wasm.heap8u();
+      heap.fill(0, buffer, buffer + length);
+      heap.set(bytes, buffer);
+      return bytes.length < length ? capi.SQLITE_IOERR_SHORT_READ : capi.SQLITE_OK;
     },
     xWrite: (file, buffer, length, position) =>
       seek(file, position).write(wasm.heap8u().slice(buffer, buffer + length)),
@@ -78,26 +77,54 @@ function installVfs({ capi, wasm, vfs }: Sqlite3Static): void {
     },
     xCheckReservedLock: (_, result) => wasm.poke32(result, 0),
     xFileControl: () => capi.SQLITE_NOTFOUND,
-    ...{ xSync: noop, xLock: noop, xUnlock: noop, xSectorSize: noop, xDeviceCharacteristics: noop },
-  });
-  const methods = withResultCodes({
-    xOpen(_, name, file) {
+    xSync: noop,
+    xLock: noop,
+    xUnlock: noop,
+    xSectorSize: noop,
+    xDeviceCharacteristics: noop,
+  };
+}
+
+/** Implements the methods of `sqlite3_vfs`, the operations on file names. */
+function createFileSystemMethods(
+  { wasm }: Sqlite3Static,
+  handles: Map<number, Handle>,
+  fileMethodsPointer: number,
+): SqliteVfsMethods {
+  const resolveFileName = (name: number): { files: ProcessFiles; path: string } => {
+    const text = wasm.cstrToJs(name) ?? "";
+    const files = fileSystems.get(Number.parseInt(text, 10));
+    if (!files) throw new SystemError("EBADF");
+    return { files, path: text.slice(text.indexOf("/")) };
+  };
+  return {
+    xOpen(_vfs, name, file) {
       // The file struct starts with a pointer to its methods, which stays null if opening fails.
       wasm.pokePtr(file, 0);
-      const [files, path] = resolveFileName(name);
+      const { files, path } = resolveFileName(name);
       handles.set(file, files.open(path, { read: true, write: true, create: true, mode: 0o660 }));
-      wasm.pokePtr(file, io.pointer);
+      wasm.pokePtr(file, fileMethodsPointer);
     },
-    xDelete(_, name) {
-      const [files, path] = resolveFileName(name);
+    xDelete(_vfs, name) {
+      const { files, path } = resolveFileName(name);
       return files.remove(path);
     },
-    xAccess(_, name, __, result) {
-      const [files, path] = resolveFileName(name);
+    xAccess(_vfs, name, _flags, result) {
+      const { files, path } = resolveFileName(name);
       wasm.poke32(result, Number(files.kind(path) === "file" && files.stat(path).size > 0));
     },
-    xFullPathname: (_, name, length, result) => void wasm.cstrncpy(result, name, length),
-  });
+    xFullPathname: (_vfs, name, length, result) => void wasm.cstrncpy(result, name, length),
+  };
+}
+
+/** Registers a SQLite virtual file system (VFS) on top of container files. */
+function installVfs(sqlite: Sqlite3Static): void {
+  const { capi, vfs } = sqlite;
+  /** The open files, keyed by the pointer to SQLite's file struct. */
+  const handles = new Map<number, Handle>();
+  const io = Object.assign(new capi.sqlite3_io_methods(), { $iVersion: 1 });
+  const fileMethods = withResultCodes(sqlite, createFileMethods(sqlite, handles));
+  const methods = withResultCodes(sqlite, createFileSystemMethods(sqlite, handles, io.pointer));
   const struct = Object.assign(new capi.sqlite3_vfs(), { $iVersion: 1, $szOsFile: 8, $mxPathname: 4096 });
   vfs.installVfs({ io: { struct: io, methods: fileMethods }, vfs: { struct, methods, name: VFS_NAME } });
 }
@@ -106,7 +133,7 @@ async function load(): Promise<Sqlite3Static> {
   const sqlite = await (await import("@sqlite.org/sqlite-wasm")).default();
   // The SQLite package leaks its loader as a global, so remove it from the user's process.
   Reflect.deleteProperty(globalThis, "sqlite3InitModule");
-  // errors of statements go to clients, not to the console
+  // Errors in statements are sent to clients, so keep them off the console.
   Object.assign(sqlite.config, { warn() {} });
   installVfs(sqlite);
   return sqlite;
@@ -125,6 +152,7 @@ export async function openSqlite(files: ProcessFiles, path: string): Promise<Sql
     sqlite,
     detach: () => void fileSystems.delete(fileSystemId),
     connect() {
+      // The flag "c" creates the file if it is missing.
       const database = new sqlite.oo1.DB(`${fileSystemId}${path}`, "c", VFS_NAME);
       try {
         // `cache_spill = OFF` makes SQLite write to the file only during a commit. A commit is synchronous, so readers

@@ -26,6 +26,7 @@ export interface SqlStartup {
   readonly dialect: ImageDialect;
   /** The server's command line. */
   readonly args: readonly string[];
+  /** The data directory. */
   readonly folder: string;
 }
 
@@ -58,7 +59,7 @@ function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | u
   const option = readRequiredOptions(process, args).find(({ name }) => removed.includes(name));
   if (!option) return undefined;
   return option.text.includes("=")
-    ? `[ERROR] [MY-000067] [Server] unknown variable '${option.text.slice(2)}'.`
+    ? `[ERROR] [MY-000067] [Server] unknown variable '${option.text.slice("--".length)}'.`
     : `[ERROR] [MY-000068] [Server] unknown option '${option.text}'.`;
 }
 
@@ -67,7 +68,9 @@ function checkRemovedOptions({ process, dialect, args }: SqlStartup): string | u
  * first, the first release of each series that has the change.
  */
 function hasEntrypointChange(dialect: ImageDialect, firstReleases: readonly string[]): boolean {
-  const firstOfSeries = firstReleases.find((release) => dialect.version.startsWith(release.replace(/\d+$/, "")));
+  // The series of 8.0.23 is "8.0.".
+  const seriesOf = (release: string): string => release.replace(/\d+$/, "");
+  const firstOfSeries = firstReleases.find((release) => dialect.version.startsWith(seriesOf(release)));
   return isKnownToBeAtLeast(dialect, firstOfSeries ?? firstReleases[0]);
 }
 
@@ -131,8 +134,8 @@ const RULES: readonly StartupRule[] = [
  * a directory, so that existing pods still start.
  */
 export function predatesStartupRules(files: ProcessFiles, folder: string): boolean {
-  const markerKind = files.kind(`${folder}/mysql`) ?? files.kind(`${folder}/PG_VERSION`);
-  return markerKind !== undefined && !readSeed({ files }, folder)?.enforcesStartupRules;
+  const isInitialized = (files.kind(`${folder}/mysql`) ?? files.kind(`${folder}/PG_VERSION`)) !== undefined;
+  return isInitialized && !readSeed({ files }, folder)?.enforcesStartupRules;
 }
 
 const formatToleratedError = (error: string): string =>
@@ -144,9 +147,9 @@ export async function passesStartupRules(stage: StartupStage, startup: SqlStartu
   // For a directory from an earlier mockube release, check the rules of every stage, because its setup was never
   // checked. The errors are only logged as warnings.
   const onlyWarns = predatesStartupRules(process.files, folder);
-  const errors = RULES.filter(
-    (rule) => rule.product === dialect.product && (onlyWarns || rule.stages.includes(stage)),
-  ).flatMap((rule) => rule.check(startup) || []);
+  const productRules = RULES.filter((rule) => rule.product === dialect.product);
+  const rules = onlyWarns ? productRules : productRules.filter((rule) => rule.stages.includes(stage));
+  const errors = rules.flatMap((rule) => rule.check(startup) || []);
   for (const error of errors) await process.stderr.write(onlyWarns ? formatToleratedError(error) : `${error}\n`);
   return onlyWarns || errors.length === 0;
 }

@@ -16,6 +16,7 @@ export const SEED_FILE = "mockube.json";
 export const DATA_FILE = "mockube.sqlite";
 /** The position of the first transaction in a binary log. */
 export const LOG_START = 157;
+const HIGHEST_CODE_POINT = "\u{10ffff}";
 
 /**
  * The initial catalog and other facts about a data directory. It is stored as JSON, so that a server can start without
@@ -43,8 +44,11 @@ export interface SqlCatalog {
   list<T>(prefix: string): T[];
 }
 
-export const readSeed = ({ files }: Pick<Process, "files">, folder: string): SqlSeed | undefined =>
-  files.kind(`${folder}/${SEED_FILE}`) && JSON.parse(Buffer.from(files.read(`${folder}/${SEED_FILE}`)).toString());
+export function readSeed({ files }: Pick<Process, "files">, folder: string): SqlSeed | undefined {
+  const path = `${folder}/${SEED_FILE}`;
+  if (!files.kind(path)) return undefined;
+  return JSON.parse(Buffer.from(files.read(path)).toString());
+}
 
 export const writeSeed = (process: Process, folder: string, seed: SqlSeed): void =>
   replaceFile(process, `${folder}/${SEED_FILE}`, `${JSON.stringify(seed)}\n`);
@@ -62,6 +66,7 @@ export class SqlStore {
   writer!: SqlConnection;
   /** Called after each commit and when the lock becomes free. */
   readonly listeners = new Set<() => void>();
+  /** The session that holds the write lock. */
   private lockOwner: object | undefined;
   private file: SqliteFile | undefined;
   private isClosed = false;
@@ -88,7 +93,8 @@ export class SqlStore {
     const connect = () => new SqlConnection(file, product, this.nextSequenceValue);
     try {
       this.writer = connect();
-      if (this.writer.query("SELECT 1 FROM sqlite_schema LIMIT 1").length === 0) this.createFromSeed();
+      const isNewFile = this.writer.query("SELECT 1 FROM sqlite_schema LIMIT 1").length === 0;
+      if (isNewFile) this.createFromSeed();
       this.reader = connect();
       this.file = file;
     } catch (error) {
@@ -125,16 +131,23 @@ export class SqlStore {
 
   /** Returns a view of the catalog. If `session` holds the write lock, the view includes its uncommitted changes. */
   catalog(session?: object): SqlCatalog {
-    const readRange = <T>(from: string, to: string): T[] =>
-      this.file
-        ? (this.isLockedBy(session) ? this.writer : this.reader)
-            .query("SELECT value FROM catalog WHERE key BETWEEN ? AND ?", from, to)
-            .map(([value]) => JSON.parse(value as string))
-        : Object.entries(this.seed.catalog).flatMap(([key, value]) => (key >= from && key <= to ? [value as T] : []));
     return {
-      get: <T>(key: string) => readRange<T>(key, key)[0],
-      list: (prefix) => readRange(prefix, `${prefix}\u{10ffff}`),
+      get: <T>(key: string) => this.readCatalogRange<T>(session, key, key)[0],
+      list: (prefix) => this.readCatalogRange(session, prefix, prefix + HIGHEST_CODE_POINT),
     };
+  }
+
+  /** Reads the entries with keys between `from` and `to`, inclusive. */
+  private readCatalogRange<T>(session: object | undefined, from: string, to: string): T[] {
+    if (!this.file) {
+      return Object.entries(this.seed.catalog)
+        .filter(([key]) => key >= from && key <= to)
+        .map(([, value]) => value as T);
+    }
+    const connection = this.isLockedBy(session) ? this.writer : this.reader;
+    return connection
+      .query("SELECT value FROM catalog WHERE key BETWEEN ? AND ?", from, to)
+      .map(([value]) => JSON.parse(value as string));
   }
 
   /**

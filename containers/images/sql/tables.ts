@@ -90,6 +90,7 @@ export function readTableName({ tokens, database: currentDatabase, isPostgres }:
   const qualifier = tokens.key(1) === "." ? tokens.name() : undefined;
   tokens.take(".");
   const name = tokens.name();
+
   if (followsFrom && tokens.key() === "(") fail("notSimulated", `the function ${name}()`);
   if (isPostgres && qualifier && !BUILT_IN_SCHEMAS.includes(qualifier)) fail("notSimulated", `the schema ${qualifier}`);
   const database = qualifier && !isPostgres ? qualifier : currentDatabase;

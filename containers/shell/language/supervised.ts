@@ -14,36 +14,6 @@ export const supervisorOf = ({ process }: Shell): Supervisor | undefined => proc
  */
 const FAILURE_REPORTING_COMMANDS = new Set(["echo", "printf", "exit", "return", "false", "sleep"]);
 
-const recursionDepth = ({ calls }: Shell): number => calls.length - new Set(calls).size;
-
-export function beforeCommand(shell: Shell, name: string, words: readonly ShellWord[]): void {
-  const supervisor = supervisorOf(shell);
-  // a function that sleeps and calls itself is a polling loop
-  if (
-    name === "sleep" &&
-    supervisor?.hasBranched &&
-    supervisor.isFailureUncertain &&
-    recursionDepth(shell) >= MAX_RETRIES
-  )
-    abandon(shell);
-  if (!FAILURE_REPORTING_COMMANDS.has(name)) supervisor?.clearFailure();
-  else if (name === "false" || (name === "exit" && Number(words[1]?.plain) > 0)) supervisor?.recordExplicitFailure();
-}
-
-export function afterCommand({ process }: Shell, command: ShellCommand, status: number): void {
-  if (!process.trace) return;
-  const [first] = command.kind === "simple" ? (command.words[0]?.parts ?? []) : [];
-  const isTest = command.kind === "test" || (first?.kind === "text" && /^(?:test|\[\[?)$/.test(first.text));
-  process.trace.onCommandEnd(status, isTest);
-}
-
-/** Stops simulating the container's command. Throws ProcessEnded, because this also ends the shell. */
-export function abandon(shell: Shell): void {
-  supervisorOf(shell)?.abandon();
-  // `turn` throws if the process has ended.
-  void shell.process.turn();
-}
-
 /** An iteration that takes this long is assumed to have waited for something. */
 const MIN_WAIT_MS = 100;
 /**
@@ -54,6 +24,43 @@ const MAX_RETRIES = 3;
 /** The maximum number of iterations with an unknown result, for a loop that never waits. */
 const MAX_BUSY_ITERATIONS = 100;
 
+/** Matches a loop condition whose result never changes, such as `true`, `sleep 1` or `[ 1 ]`. */
+const CONSTANT_CONDITION = /^(?:true|false|:|sleep \S+|\[ \w+ \])$/;
+
+/** Counts the active calls of functions that were already running. */
+const recursionDepth = ({ calls }: Shell): number => calls.length - new Set(calls).size;
+
+export function beforeCommand(shell: Shell, name: string, words: readonly ShellWord[]): void {
+  const supervisor = supervisorOf(shell);
+  if (!supervisor) return;
+
+  // A function that sleeps and calls itself is a polling loop.
+  const sleepsAfterUncertainFailure = name === "sleep" && supervisor.hasBranched && supervisor.isFailureUncertain;
+  if (sleepsAfterUncertainFailure && recursionDepth(shell) >= MAX_RETRIES) abandon(shell);
+
+  if (!FAILURE_REPORTING_COMMANDS.has(name)) supervisor.clearFailure();
+  const exitsWithError = name === "exit" && Number(words[1]?.plain) > 0;
+  if (name === "false" || exitsWithError) supervisor.recordExplicitFailure();
+}
+
+/** Whether a command is `test`, `[` or `[[`. */
+function isTestCommand(command: ShellCommand): boolean {
+  if (command.kind !== "simple") return command.kind === "test";
+  const name = command.words[0]?.parts[0];
+  return name?.kind === "text" && /^(?:test|\[\[?)$/.test(name.text);
+}
+
+export function afterCommand({ process }: Shell, command: ShellCommand, status: number): void {
+  process.trace?.onCommandEnd(status, isTestCommand(command));
+}
+
+/** Stops simulating the container's command. Throws ProcessEnded, because this also ends the shell. */
+export function abandon(shell: Shell): void {
+  supervisorOf(shell)?.abandon();
+  // `turn` throws if the process has ended.
+  void shell.process.turn();
+}
+
 const textOf = (list: CommandList): string => list.map(({ text }) => text).join("\n");
 const extractNames = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
 
@@ -61,7 +68,10 @@ const extractNames = (text: string): string[] => text.match(/[\w-]+/g) ?? [];
 function canLeave({ functions }: Shell, body: CommandList): boolean {
   const names = new Set(extractNames(textOf(body)));
   // Iterating over a Set also visits the entries added along the way, so this follows nested function calls.
-  for (const name of names) for (const inner of extractNames(functions.get(name)?.text ?? "")) names.add(inner);
+  for (const name of names) {
+    const functionBody = functions.get(name)?.text ?? "";
+    for (const innerName of extractNames(functionBody)) names.add(innerName);
+  }
   return ["break", "exit", "return", "exec"].some((name) => names.has(name));
 }
 
@@ -72,6 +82,7 @@ export class LoopWatch {
   private countsAtIterationStart: Supervisor["counts"];
   private countsBeforeCondition: Supervisor["counts"];
   private iterationStartedAt: number;
+  /** How many iterations in a row had an unknown result. */
   private unknownIterations = 0;
   private isFirst = true;
   /** The values of the condition's variables at the last iteration with an unknown result. */
@@ -93,38 +104,47 @@ export class LoopWatch {
 
   /** Called before each iteration. Throws ProcessEnded if the command is abandoned. */
   beginIteration(): void {
-    const { shell, supervisor, countsAtIterationStart, loop } = this;
+    const { shell, supervisor, countsAtIterationStart } = this;
     const { counts } = supervisor;
     if (counts.gaps === 0 && !supervisor.hasUnknownState) return;
     // The loop's condition skipped a program, so it is unknown whether the loop would continue.
     if (counts.skippedPrograms > this.countsBeforeCondition.skippedPrograms) abandon(shell);
-    const isUnknown =
-      (counts.gaps > countsAtIterationStart.gaps || supervisor.hasUnknownState) &&
-      counts.certainFailures === countsAtIterationStart.certainFailures;
-    this.unknownIterations = isUnknown && this.dependsOnResult() ? this.unknownIterations + 1 : 0;
-    const hasWaited = !this.isFirst && shell.process.now() - this.iterationStartedAt >= MIN_WAIT_MS;
-    const isBounded = loop.kind !== "while";
-    const maxWaitingIterations = isBounded ? MAX_RETRIES : 1;
-    const isStuck = hasWaited
-      ? this.unknownIterations >= maxWaitingIterations
-      : !isBounded && this.unknownIterations >= MAX_BUSY_ITERATIONS;
-    if (isStuck) abandon(shell);
+
+    const mayDifferFromReality = counts.gaps > countsAtIterationStart.gaps || supervisor.hasUnknownState;
+    const hadCertainFailure = counts.certainFailures !== countsAtIterationStart.certainFailures;
+    const isResultUnknown = mayDifferFromReality && !hadCertainFailure;
+    if (isResultUnknown && this.dependsOnResult()) this.unknownIterations++;
+    else this.unknownIterations = 0;
+    if (this.isStuck()) abandon(shell);
+
     this.countsAtIterationStart = { ...counts };
     this.iterationStartedAt = shell.process.now();
     this.isFirst = false;
   }
 
-  /** Whether leaving the loop depends on a command's result. False for counting loops and most infinite loops. */
+  private isStuck(): boolean {
+    const hasWaited = !this.isFirst && this.shell.process.now() - this.iterationStartedAt >= MIN_WAIT_MS;
+    const isBounded = this.loop.kind !== "while";
+    if (isBounded) return hasWaited && this.unknownIterations >= MAX_RETRIES;
+    return this.unknownIterations >= (hasWaited ? 1 : MAX_BUSY_ITERATIONS);
+  }
+
+  /**
+   * Whether leaving the loop depends on a command's result. False for counting loops and most infinite loops. Also
+   * updates `conditionValues`.
+   */
   private dependsOnResult(): boolean {
     const { shell, loop } = this;
     const { counts, options } = this.supervisor;
     if (counts.gaps > this.countsBeforeCondition.gaps || canLeave(shell, loop.body)) return true;
     if (loop.kind !== "while") return false;
+
     const condition = textOf(loop.test).trim();
     // In a server's container, an infinite loop around a skipped program is taken to restart the server. The real
     // server would still be running in the first iteration.
-    if (/^(?:true|false|:|sleep \S+|\[ \w+ \])$/.test(condition))
+    if (CONSTANT_CONDITION.test(condition))
       return options.isServer === true && counts.skippedPrograms > this.countsAtIterationStart.skippedPrograms;
+
     // If the condition's variables change between iterations, this is a counting loop, which ends regardless of any
     // result.
     const previous = this.conditionValues;

@@ -11,7 +11,7 @@ export type WordPart =
   | { readonly kind: "output"; readonly body: CommandList }
   /** An arithmetic expansion, `$((…))`. */
   | { readonly kind: "number"; readonly expression: ShellWord }
-  /** A process substitution, `<(…)` or `>(…)`. */
+  /** A process substitution: `<(…)` if `isRead` is true, and otherwise `>(…)`. */
   | { readonly kind: "stream"; readonly isRead: boolean; readonly body: CommandList };
 
 /** A parameter expansion, `${name[index]operator…}`. */
@@ -21,6 +21,7 @@ export interface Parameter {
   readonly index?: ShellWord;
   /** The operator after the name, such as `:-`. It is `length` for `${#name}`, and `!` for `${!name}`. */
   readonly operator?: string;
+  /** The first operand, such as the default in `${x:-default}`. */
   readonly word?: ShellWord;
   /** The second operand: the replacement in `${x/a/b}`, or the length in `${x:1:2}`. */
   readonly second?: ShellWord;
@@ -76,6 +77,7 @@ export type ShellCommand = CommandBase &
     | {
         readonly kind: "for";
         readonly name: string;
+        /** The words after `in`. Without them, the loop runs over the positional parameters. */
         readonly words?: readonly ShellWord[];
         readonly text?: string;
         readonly body: CommandList;
@@ -93,6 +95,7 @@ export interface ShellFunction {
   readonly text: string;
 }
 
+/** A branch of a `case` command. */
 export interface Branch {
   readonly patterns: readonly ShellWord[];
   readonly body: CommandList;

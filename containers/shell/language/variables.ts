@@ -33,6 +33,10 @@ const recased = ({ recase }: Variable, text: string): string => {
   return recase === "lower" ? text.toLowerCase() : text.toUpperCase();
 };
 
+/** Builds the error, with one message for each of the three shell dialects. */
+const readOnlyError = (name: string): ShellError =>
+  new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
+
 export class ShellVariables {
   private readonly byName = new Map<string, Variable>();
   /** Variables shadowed by the locals of running functions, innermost last. */
@@ -82,8 +86,7 @@ export class ShellVariables {
   /** Returns a variable for modification. Throws ShellError if it is read-only. */
   getWritable(name: string): Variable {
     let variable = this.find(name);
-    if (variable?.isReadOnly)
-      throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
+    if (variable?.isReadOnly) throw readOnlyError(name);
     if (!variable) {
       variable = {};
       this.byName.set(this.resolveReference(name), variable);
@@ -96,6 +99,7 @@ export class ShellVariables {
     const variable = this.getWritable(name);
     const value = recased(variable, text);
     if (variable.items) {
+      // Assigning to an array without an index sets element 0.
       this.setItem(name, "0", value);
       return;
     }
@@ -108,6 +112,7 @@ export class ShellVariables {
     const variable = this.getWritable(name);
     const value = recased(variable, text);
     if (!variable.items) {
+      // The variable becomes an array, with its old value as element 0.
       variable.items = new Map(variable.value === undefined ? [] : [["0", variable.value]]);
       delete variable.value;
     }
@@ -138,13 +143,13 @@ export class ShellVariables {
 
   /** Returns the exported variables. */
   environment(): ReadonlyMap<string, string> {
-    if (!this.cachedEnvironment) {
-      const cachedEnvironment = new Map<string, string>();
-      for (const [name, { value, isExported }] of this.byName)
-        if (isExported && value !== undefined) cachedEnvironment.set(name, value);
-      this.cachedEnvironment = cachedEnvironment;
+    if (this.cachedEnvironment) return this.cachedEnvironment;
+    const environment = new Map<string, string>();
+    for (const [name, { value, isExported }] of this.byName) {
+      if (isExported && value !== undefined) environment.set(name, value);
     }
-    return this.cachedEnvironment;
+    this.cachedEnvironment = environment;
+    return environment;
   }
 
   pushScope(): void {
@@ -164,8 +169,7 @@ export class ShellVariables {
     const scope = this.scopes.at(-1);
     if (!scope || scope.has(name)) return;
     const old = this.byName.get(name);
-    if (old?.isReadOnly)
-      throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
+    if (old?.isReadOnly) throw readOnlyError(name);
     scope.set(name, old);
     this.byName.delete(name);
     if (old?.isExported) this.export(name);
@@ -174,8 +178,9 @@ export class ShellVariables {
 
   private measure(): number {
     let size = 0;
-    for (const variables of [this.byName, ...this.scopes])
+    for (const variables of [this.byName, ...this.scopes]) {
       for (const variable of variables.values()) size += variable ? sizeOf(variable) : 0;
+    }
     return size;
   }
 }

@@ -42,8 +42,11 @@ const MIME_TYPES: Readonly<Record<string, string>> = {
 };
 
 interface Settings {
+  /** The folder that is served. */
   readonly home: string;
+  /** The name of the file that is served for a folder. */
   readonly index: string;
+  /** The MIME types, by file extension. */
   readonly types: Readonly<Record<string, string>>;
 }
 
@@ -51,16 +54,17 @@ interface Settings {
 function readSettings({ files }: Process, path: string, home: string): Settings {
   let settings: Settings = { home, index: "index.html", types: MIME_TYPES };
   if (files.kind(path) !== "file") return settings;
-  for (const line of Buffer.from(files.read(path))
-    .toString()
-    .split("\n")
-    .map((rawLine) => rawLine.replace(/#.*/, "").trim())) {
+  for (const rawLine of Buffer.from(files.read(path)).toString().split("\n")) {
+    const line = rawLine.replace(/#.*/, "").trim();
+    // `A:*` allows all clients, which is the default.
+    if (line === "" || line === "A:*") continue;
+
+    // The supported forms are `I:index.html`, `H:/folder` and `.ext:mime/type`.
     const [, key, value] = /^([IH]|\.\w+):(.+)$/.exec(line) ?? [];
+    if (key === undefined) throw new CommandError(notSimulatedMessage(`the line "${line}" of ${path}`));
     if (key === "I") settings = { ...settings, index: value };
     else if (key === "H") settings = { ...settings, home: value };
-    else if (key !== undefined) settings = { ...settings, types: { ...settings.types, [key.slice(1)]: value } };
-    else if (line !== "" && line !== "A:*")
-      throw new CommandError(notSimulatedMessage(`the line "${line}" of ${path}`));
+    else settings = { ...settings, types: { ...settings.types, [key.slice(1)]: value } };
   }
   return settings;
 }
@@ -72,10 +76,12 @@ function errorResponse(status: number): WebResponse {
 }
 
 /** Parses a `Range` header. Returns undefined if the entire file should be sent. */
-function parseRange(header: string | undefined, size: number): readonly [from: number, to: number] | undefined {
+function parseRange(header: string | undefined, size: number): { first: number; last: number } | undefined {
   const [, from, to] = /^bytes=(\d+)-(\d*)$/.exec(header ?? "") ?? [];
+  if (from === undefined) return undefined;
+  const first = Number(from);
   const last = to ? Math.min(Number(to), size - 1) : size - 1;
-  return from === undefined || Number(from) > last ? undefined : [Number(from), last];
+  return first > last ? undefined : { first, last };
 }
 
 function fileResponse({ files }: Process, path: string, request: WebRequest, { types }: Settings): WebResponse {
@@ -87,36 +93,41 @@ function fileResponse({ files }: Process, path: string, request: WebRequest, { t
   const headers = {
     Connection: "close",
     ...(type === undefined ? {} : { "Content-type": type }),
-    ...(range ? { "Content-Range": `bytes ${range.join("-")}/${size}` } : {}),
+    ...(range ? { "Content-Range": `bytes ${range.first}-${range.last}/${size}` } : {}),
     "Accept-Ranges": "bytes",
     "Last-Modified": new Date(modified).toUTCString(),
     ETag: `"${Math.floor(modified / 1000).toString(16)}-${size.toString(16)}"`,
   };
-  return range ? { status: 206, headers, body: bytes.subarray(range[0], range[1] + 1) } : { headers, body: bytes };
+  if (!range) return { headers, body: bytes };
+  return { status: 206, headers, body: bytes.subarray(range.first, range.last + 1) };
 }
 
-/** Runs a CGI script and converts its output to a response. */
-async function runScript(process: Process, { home }: Settings, request: WebRequest): Promise<WebResponse> {
-  const { files } = process;
-  const segments = request.path.split("/").slice(1);
-  // The script is the first path segment that is not a folder. The segments after it become PATH_INFO.
-  const scriptDepth =
-    segments.findIndex((_, i) => files.kind(`${home}/${segments.slice(0, i + 1).join("/")}`) !== "directory") + 1;
-  const name = `/${segments.slice(0, scriptDepth).join("/")}`;
-  const script = home + name;
-  if (scriptDepth === 0 || files.kind(script) !== "file") return errorResponse(404);
-  if (!files.may(script, "execute")) return errorResponse(403);
+/**
+ * Returns the part of a request's path that names a CGI script. That part ends with the first segment that is not a
+ * folder. The segments after it become PATH_INFO.
+ */
+function findScriptName({ files }: Process, home: string, path: string): string | undefined {
+  let name = "";
+  for (const segment of path.split("/").slice(1)) {
+    name += `/${segment}`;
+    if (files.kind(home + name) !== "directory") return name;
+  }
+  return undefined;
+}
+
+function cgiEnvironment(process: Process, request: WebRequest, home: string, scriptName: string): Map<string, string> {
   const [address, port] = request.from.split(/:(?=\d+$)/);
-  const env = new Map([
+  const [, queryString = ""] = request.target.split(/\?(.*)/s);
+  return new Map([
     ...process.env,
     ...request.fields.map(([field, value]) => [`HTTP_${field.toUpperCase().replaceAll("-", "_")}`, value] as const),
     ...Object.entries({
-      PATH_INFO: request.path.slice(name.length),
+      PATH_INFO: request.path.slice(scriptName.length),
       REQUEST_METHOD: request.method,
       REQUEST_URI: request.target,
-      SCRIPT_FILENAME: script,
-      SCRIPT_NAME: name,
-      QUERY_STRING: request.target.split(/\?(.*)/s)[1] ?? "",
+      SCRIPT_FILENAME: home + scriptName,
+      SCRIPT_NAME: scriptName,
+      QUERY_STRING: queryString,
       SERVER_SOFTWARE: "busybox httpd/1.37.0",
       SERVER_PROTOCOL: "HTTP/1.1",
       GATEWAY_INTERFACE: "CGI/1.1",
@@ -125,12 +136,25 @@ async function runScript(process: Process, { home }: Settings, request: WebReque
       ...(request.body.length > 0 ? { CONTENT_LENGTH: String(request.body.length) } : {}),
     }),
   ]);
+}
+
+/** Runs a CGI script and converts its output to a response. */
+async function runScript(process: Process, { home }: Settings, request: WebRequest): Promise<WebResponse> {
+  const { files } = process;
+  const scriptName = findScriptName(process, home, request.path);
+  if (scriptName === undefined) return errorResponse(404);
+  const script = home + scriptName;
+  if (files.kind(script) !== "file") return errorResponse(404);
+  if (!files.may(script, "execute")) return errorResponse(403);
+
+  const env = cgiEnvironment(process, request, home, scriptName);
   const input = pipe();
   const output = pipe();
   output.reader.retain();
   input.writer.retain();
   const descriptors = new Map([...process.descriptors, [0, input.reader] as const, [1, output.writer] as const]);
   process.run({ args: [script], env, descriptors, supervisor: null });
+
   // Write the request body while the output is being read. Write errors are ignored: the script need not read its
   // input.
   const bodyWritten = toProgramOutput(process, input.writer.sink!)
@@ -180,12 +204,14 @@ export const httpd: Program = async (process) => {
   const options = readOptions(process.args, "f v p: u: r: h: c:");
   if (options.has("u")) await warnOfIgnored(process, ["-u"]);
   const { files } = process;
+  // The value of `-p` is `PORT` or `ADDRESS:PORT`.
   const [, port = ""] = /(?:^|:)(\d+)$/.exec(options.value("p") ?? "80") ?? [];
   if (port === "" || Number(port) > 65_535) throw new CommandError(`invalid port '${options.value("p")}'`);
   const home = options.value("h") ?? ".";
   if (files.kind(home) !== "directory")
     throw new CommandError(`can't change directory to '${home}': No such file or directory`);
   const settings = readSettings(process, options.value("c") ?? "/etc/httpd.conf", files.real(home).replace(/\/$/, ""));
+
   const verbosity = options.values("v").length;
   const handleRequest: WebHandler = async (request, child) => {
     // The client as an IPv4-mapped IPv6 address: `[::ffff:10.244.1.3]:41000`.
@@ -203,8 +229,14 @@ export const httpd: Program = async (process) => {
       throw new CommandError(`bind: ${error.message}`);
     }
   };
-  if (options.has("f")) return serveForever(process, listen(process));
-  // Without `-f`, the server runs in a child process. This process exits once the child is listening.
+  return options.has("f") ? serveForever(process, listen(process)) : startDaemon(process, listen);
+};
+
+/**
+ * Runs the server in a child process, and resolves once that is listening. `listen` returns a function that stops
+ * listening.
+ */
+function startDaemon(process: Process, listen: (daemon: Process) => () => void): Promise<number> {
   return process.until(
     new Promise<number>((resolve, reject) => {
       const program: Program = (daemon) => {
@@ -220,7 +252,7 @@ export const httpd: Program = async (process) => {
       process.run({ args: process.args, program, leads: true });
     }),
   );
-};
+}
 
 async function serveForever(process: Process, close: () => void): Promise<never> {
   try {

@@ -2,7 +2,7 @@
 
 import type { ContainerGPU } from "../../container.js";
 import { unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
-import type { Program } from "../../program.js";
+import type { Process, Program } from "../../program.js";
 import { parseTimeZone, strftime } from "../dates.js";
 
 const VERSION = "570.124.06";
@@ -57,42 +57,58 @@ const UNITS: Readonly<Record<string, string>> = {
   "utilization.gpu": " [%]",
 };
 
-/** Returns the lines for `--query-gpu=NAMES --format=csv[,noheader][,nounits]`, or an error message. */
+/** The lines to print, or an error message. */
+type NvidiaSmiOutput = { readonly lines: readonly string[] } | { readonly error: string };
+
+/** Implements `--query-gpu=NAMES --format=csv[,noheader][,nounits]`. */
 function formatGpuQuery(
   gpus: readonly ContainerGPU[],
   names: readonly string[],
   format: readonly string[],
-): readonly string[] | string {
+): NvidiaSmiOutput {
   const unknown = names.find((name) => !Object.hasOwn(FIELDS, name));
-  if (unknown !== undefined) return unsimulatedOrUnknown(`the field ${unknown}`);
-  if (!format.includes("csv")) return '"--format=" must be specified as "csv" with "--query-" option.';
+  if (unknown !== undefined) return { error: unsimulatedOrUnknown(`the field ${unknown}`) };
+  if (!format.includes("csv")) return { error: '"--format=" must be specified as "csv" with "--query-" option.' };
+
   const omitsUnits = format.includes("nounits");
   const formatField = (name: string, gpu: ContainerGPU, index: number): string => {
     const value = FIELDS[name](gpu, index);
     return omitsUnits && name in UNITS ? value.replace(/ .*/, "") : value;
   };
   const rows = gpus.map((gpu, index) => names.map((name) => formatField(name, gpu, index)).join(", "));
-  return format.includes("noheader") ? rows : [names.map((name) => `${name}${UNITS[name] ?? ""}`).join(", "), ...rows];
+  const header = names.map((name) => `${name}${UNITS[name] ?? ""}`).join(", ");
+  return { lines: format.includes("noheader") ? rows : [header, ...rows] };
+}
+
+/** Returns the values of an option of the form `--name=a,b`. */
+function findListOption(options: readonly string[], name: string): readonly string[] | undefined {
+  const prefix = `${name}=`;
+  const option = options.find((arg) => arg.startsWith(prefix));
+  return option?.slice(prefix.length).split(",");
+}
+
+function buildOutput(process: Process, gpus: readonly ContainerGPU[]): NvidiaSmiOutput {
+  const options = process.args.slice(1);
+  if (options.length === 0) {
+    const timestamp = strftime("%a %b %e %H:%M:%S %Y", process.now(), parseTimeZone(process.env.get("TZ")));
+    return { lines: [timestamp, ...formatTable(gpus)] };
+  }
+  if (options.length === 1 && (options[0] === "-L" || options[0] === "--list-gpus"))
+    return { lines: gpus.map(({ model, uuid }, index) => `GPU ${index}: ${model} (UUID: ${uuid})`) };
+
+  const fieldNames = findListOption(options, "--query-gpu");
+  if (fieldNames) return formatGpuQuery(gpus, fieldNames, findListOption(options, "--format") ?? []);
+  return { error: unsimulatedOrUnknown(`nvidia-smi ${options.join(" ")}`) };
 }
 
 export const createNvidiaSmi =
   (gpus: readonly ContainerGPU[]): Program =>
   async (process) => {
-    const { args, stdout, env } = process;
-    const options = args.slice(1);
-    const valuesOf = (option: string): readonly string[] | undefined =>
-      options
-        .find((arg) => arg.startsWith(`${option}=`))
-        ?.slice(option.length + 1)
-        .split(",");
-    const query = valuesOf("--query-gpu");
-    let lines: string | readonly string[];
-    if (options.length === 0)
-      lines = [strftime("%a %b %e %H:%M:%S %Y", process.now(), parseTimeZone(env.get("TZ"))), ...formatTable(gpus)];
-    else if (options.length === 1 && (options[0] === "-L" || options[0] === "--list-gpus"))
-      lines = gpus.map(({ model, uuid }, index) => `GPU ${index}: ${model} (UUID: ${uuid})`);
-    else if (query) lines = formatGpuQuery(gpus, query, valuesOf("--format") ?? []);
-    else lines = unsimulatedOrUnknown(`nvidia-smi ${options.join(" ")}`);
-    await stdout.write(typeof lines === "string" ? `${lines}\n` : lines.map((line) => `${line}\n`).join(""));
-    return typeof lines === "string" ? 2 : 0;
+    const output = buildOutput(process, gpus);
+    if ("error" in output) {
+      await process.stdout.write(`${output.error}\n`);
+      return 2;
+    }
+    await process.stdout.write(output.lines.map((line) => `${line}\n`).join(""));
+    return 0;
   };

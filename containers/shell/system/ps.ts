@@ -12,11 +12,11 @@ const NO_TIME = "0:00";
 /** Formats a duration as busybox does: `3:04`, `5h07` or `2d03`. */
 function formatElapsed(ms: number): string {
   const seconds = Math.floor(ms / 1000);
-  if (seconds < 3600) return `${Math.floor(seconds / 60)}:${twoDigits(seconds % 60)}`;
-  const hours = Math.floor(seconds / 3600);
-  return hours < 24
-    ? `${hours}h${twoDigits(Math.floor(seconds / 60) % 60)}`
-    : `${Math.floor(hours / 24)}d${twoDigits(hours % 24)}`;
+  const minutes = Math.floor(seconds / 60);
+  const hours = Math.floor(minutes / 60);
+  if (hours < 1) return `${minutes}:${twoDigits(seconds % 60)}`;
+  if (hours < 24) return `${hours}h${twoDigits(minutes % 60)}`;
+  return `${Math.floor(hours / 24)}d${twoDigits(hours % 24)}`;
 }
 
 export const commandOf = ({ args, title }: ProcessInfo): string => title ?? args.join(" ");
@@ -76,31 +76,40 @@ function formatProcpsTable(process: Process, isBsd: boolean): string {
   return `${[head, ...rows].join("\n")}\n`;
 }
 
+const DEFAULT_COLUMNS = ["pid", "user", "time", "args"];
+const LONG_COLUMNS = ["stat", "user", "pid", "ppid", "vsz", "rss", "tty", "time", "args"];
+
+/** Looks up columns that are given as `name` or `name=TITLE`. */
+function selectColumns(process: Process, specs: readonly string[]): PsColumn[] {
+  const columns = defineColumns(process);
+  return specs.map((spec) => {
+    const [name, title] = spec.trim().split("=");
+    if (!Object.hasOwn(columns, name)) throw new CommandError(unsimulatedOrUnknown(`the column ${name}`));
+    return { ...columns[name], title: title ?? columns[name].title };
+  });
+}
+
+/** Titles are always left-aligned, and the last column gets no trailing padding. */
+function formatTable(columns: readonly PsColumn[], processes: readonly ProcessInfo[]): string {
+  const last = columns.length - 1;
+  const header = columns.map(({ title, width }, i) => (i === last ? title : title.padEnd(Math.abs(width)))).join(" ");
+  const widths = columns.map(({ width }, i) => (i === last && width > 0 ? 0 : width));
+  const rows = processes.map((info) => columns.map((column, i) => pad(column.text(info), widths[i])).join(" "));
+  const lines = header.trim() === "" ? rows : [header, ...rows];
+  return lines.map((line) => `${line}\n`).join("");
+}
+
 export const ps = printingProgram((process) => {
   const [, word = ""] = process.args;
   if (isGnu(process.files) && /^-?(aux\w*|ef\w*)$/.test(word)) {
     return formatProcpsTable(process, word.includes("a"));
   }
+
   const options = readOptions(process.args, "o:TaAdefuxwlp:");
-  const columns = defineColumns(process);
-  const isLong = options.has("l");
-  let names: string[];
-  if (options.has("o")) names = options.values("o").flatMap((text) => text.split(","));
-  else if (isLong) names = ["stat", "user", "pid", "ppid", "vsz", "rss", "tty", "time", "args"];
-  else names = ["pid", "user", "time", "args"];
-  const selected: PsColumn[] = [];
-  for (const text of names) {
-    const [name, title] = text.trim().split("=");
-    if (!Object.hasOwn(columns, name)) throw new CommandError(unsimulatedOrUnknown(`the column ${name}`));
-    selected.push({ ...columns[name], ...(title === undefined ? {} : { title }) });
-  }
+  const defaultSpecs = options.has("l") ? LONG_COLUMNS : DEFAULT_COLUMNS;
+  const specs = options.has("o") ? options.values("o").flatMap((text) => text.split(",")) : defaultSpecs;
+  const columns = selectColumns(process, specs);
   const pids = options.value("p")?.split(",").map(Number);
-  const rows = process.machine.processes().filter(({ pid }) => pids?.includes(pid) ?? true);
-  const last = selected.length - 1;
-  // Titles are always left-aligned, and the last column gets no trailing padding.
-  const head = selected.map(({ title, width }, i) => pad(title, i === last ? 0 : Math.abs(width))).join(" ");
-  const lines = rows.map((info) =>
-    selected.map((column, i) => pad(column.text(info), i === last && column.width > 0 ? 0 : column.width)).join(" "),
-  );
-  return [...(head.trim() === "" ? [] : [head]), ...lines].map((line) => `${line}\n`).join("");
+  const processes = process.machine.processes().filter(({ pid }) => !pids || pids.includes(pid));
+  return formatTable(columns, processes);
 });

@@ -9,6 +9,11 @@ import { isGnu } from "../users.js";
 import { runInstead } from "./env.js";
 import { parseDuration } from "./sleep.js";
 
+const TIMED_OUT_EXIT_CODE = 124;
+const NOT_EXECUTABLE_EXIT_CODE = 126;
+const NOT_FOUND_EXIT_CODE = 127;
+const SIGKILL_EXIT_CODE = 137;
+
 /** Starts a command; when that fails, prints the reason and returns the exit code. */
 export async function startOrReport(
   process: Process,
@@ -20,18 +25,16 @@ export async function startOrReport(
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     await printError(process, `can't execute '${args[0]}': ${error.message}`);
-    return error.code === "ENOENT" ? 127 : 126;
+    return error.code === "ENOENT" ? NOT_FOUND_EXIT_CODE : NOT_EXECUTABLE_EXIT_CODE;
   }
 }
 
+/** Returns the command that follows the options. A leading `+` in the spec ends the options at the first operand. */
 const requireCommand = (process: Process, optionSpec: string): readonly string[] => {
   const { rest: words } = readOptions(process.args, `+${optionSpec}`);
   if (words.length === 0) throw new UsageError("missing operand");
   return words;
 };
-
-const TIMED_OUT_EXIT_CODE = 124;
-const SIGKILL_EXIT_CODE = 137;
 
 export const timeout: Program = async (process) => {
   const options = readOptions(process.args, "+ s,signal: k,kill-after: v,verbose p,preserve-status f,foreground");
@@ -40,8 +43,10 @@ export const timeout: Program = async (process) => {
   const signal = parseSignal(options.value("s") ?? "TERM");
   if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
   const ms = parseDuration(duration);
+
   const child = await startOrReport(process, args);
   if (typeof child === "number") return child;
+
   let hasTimedOut = false;
   const killAfter = options.value("k");
   const signalAfterTimeout: Program = async (timerProcess) => {
@@ -55,14 +60,16 @@ export const timeout: Program = async (process) => {
     return 0;
   };
   const timer = ms > 0 ? process.run({ args: ["timeout"], program: signalAfterTimeout }) : undefined;
+
   for (const name of ["TERM", "INT", "HUP"] as const) process.on(name, () => child.signal(name));
   const code = await process.until(child.exited);
   timer?.signal("KILL");
+  if (!hasTimedOut) return code;
+
   // After a timeout, GNU exits with 124 unless the command got SIGKILL. Busybox always passes on the command's exit
   // code.
-  return hasTimedOut && isGnu(process.files) && !options.has("p") && code !== SIGKILL_EXIT_CODE
-    ? TIMED_OUT_EXIT_CODE
-    : code;
+  const preservesCode = !isGnu(process.files) || options.has("p") || code === SIGKILL_EXIT_CODE;
+  return preservesCode ? code : TIMED_OUT_EXIT_CODE;
 };
 
 export const time: Program = async (process) => {
@@ -73,16 +80,18 @@ export const time: Program = async (process) => {
   if (typeof child === "number") return child;
   const code = await process.until(child.exited);
   const seconds = (process.now() - startTime) / 1000;
-  const text = options.has("p") ? seconds.toFixed(2) : `${Math.floor(seconds / 60)}m ${(seconds % 60).toFixed(2)}s`;
-  const zero = options.has("p") ? "0.00" : "0m 0.00s";
-  const gap = options.has("p") ? " " : "\t";
-  await process.stderr.write(`real${gap}${text}\nuser${gap}${zero}\nsys${gap}${zero}\n`);
+
+  const report = options.has("p")
+    ? `real ${seconds.toFixed(2)}\nuser 0.00\nsys 0.00\n`
+    : `real\t${Math.floor(seconds / 60)}m ${(seconds % 60).toFixed(2)}s\nuser\t0m 0.00s\nsys\t0m 0.00s\n`;
+  await process.stderr.write(report);
   return code;
 };
 
 export const nice: Program = async (process) => {
   const options = readOptions(process.args, "+n:");
   if (options.rest.length > 0) return runInstead(process, options.rest);
+  // Without a command, `nice` prints the current niceness.
   await process.stdout.write("0\n");
   return 0;
 };
@@ -102,10 +111,7 @@ export const chroot: Program = async (process) => {
   if (path === undefined) throw new UsageError("missing operand");
   const files = await tryOrReport(process, `can't change root directory to '${path}'`, () => process.files.below(path));
   if (!files) return 1;
-  const child = await startOrReport(
-    process,
-    command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"],
-    files,
-  );
+  const args = command.length > 0 ? command : [process.env.get("SHELL") || "/bin/sh", "-i"];
+  const child = await startOrReport(process, args, files);
   return typeof child === "number" ? child : process.until(child.exited);
 };

@@ -25,6 +25,7 @@ export interface FullScreen {
 
 const ALTERNATE_SCREEN = { on: "\x1b[?1049h", off: "\x1b[?1049l" };
 const ERASE_ROW = "\x1b[2K";
+const PRINTABLE_ASCII = /^[ -~]*$/;
 const moveCursor = (row: number, column: number): string => `\x1b[${row + 1};${column + 1}H`;
 
 /** Builds the escape sequences and text that update the screen from one frame to the next. */
@@ -34,8 +35,8 @@ function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: num
     const before = old?.rows[row] ?? "";
     const after = next.rows[row] ?? "";
     if (old && before === after) continue;
-    // if text was only appended to a row, send just that
-    const isAppendOnly = old !== undefined && before !== "" && after.startsWith(before) && /^[ -~]*$/.test(after);
+    // If text was only appended to a row, send only the new text.
+    const isAppendOnly = before !== "" && after.startsWith(before) && PRINTABLE_ASCII.test(after);
     text += isAppendOnly
       ? moveCursor(row, before.length) + after.slice(before.length)
       : moveCursor(row, 0) + ERASE_ROW + after;
@@ -44,18 +45,24 @@ function diffFrames(old: ScreenFrame | undefined, next: ScreenFrame, height: num
   return text + moveCursor(row, column);
 }
 
+type DescriptorWithTerminal = Descriptor & { readonly terminal: Terminal };
+
+const hasTerminal = (descriptor: Descriptor | undefined): descriptor is DescriptorWithTerminal =>
+  descriptor?.terminal !== undefined;
+
 /** Finds a program's terminal, even if some of its streams are redirected. */
-export const findTerminal = ({ descriptors }: Process): (Descriptor & { readonly terminal: Terminal }) | undefined =>
-  [0, 1, 2]
-    .map((number) => descriptors.get(number))
-    .find(
-      (descriptor): descriptor is Descriptor & { readonly terminal: Terminal } => descriptor?.terminal !== undefined,
-    );
+export const findTerminal = ({ descriptors }: Process): DescriptorWithTerminal | undefined =>
+  [0, 1, 2].map((fd) => descriptors.get(fd)).find(hasTerminal);
+
+function windowSizeOf({ columns, rows }: Terminal): WindowSize {
+  // If the client's terminal size is unknown, `kubectl attach` sends 1 by 1. Assume 80 by 24 then.
+  return columns > 1 && rows > 1 ? { columns, rows } : { columns: 80, rows: 24 };
+}
 
 /** Runs a full-screen program. With `hasAlt`, Escape followed by a key means Alt plus that key. */
 export async function runFullScreen(
   process: Process,
-  stream: Descriptor & { readonly terminal: Terminal },
+  stream: DescriptorWithTerminal,
   screen: FullScreen,
   hasAlt = true,
 ): Promise<number> {
@@ -65,21 +72,22 @@ export async function runFullScreen(
   const keys = new KeyReader(process, source, hasAlt);
   const write = (text: string): Promise<unknown> =>
     process.until(new Promise((resolve) => sink.write(encode(text), resolve)));
+
+  /** What the terminal shows now. If undefined, the next frame is drawn in full. */
   let lastFrame: ScreenFrame | undefined;
   const renderChanges = (): string => {
-    const { columns, rows } = terminal;
-    // If the client's terminal size is unknown, `kubectl attach` sends 1 by 1. Assume 80 by 24 then.
-    const size = columns > 1 && rows > 1 ? { columns, rows } : { columns: 80, rows: 24 };
+    const size = windowSizeOf(terminal);
     const next = screen.render(size);
     const text = diffFrames(lastFrame, next, size.rows);
     lastFrame = next;
     return text;
   };
-  terminal.raw = true;
   let hasExited = false;
   const redraw = (): void => {
     if (!hasExited) sink.write(encode(renderChanges()), () => {});
   };
+
+  terminal.raw = true;
   terminal.redraw = () => {
     lastFrame = undefined;
     redraw();

@@ -23,7 +23,9 @@ export interface CacheLimits {
 /** The settings of the `cache` plugin. Zone names are in lower case, without the trailing dot. */
 export interface CacheOptions {
   readonly zones: readonly string[];
+  /** The cache for answers with records. */
   readonly success: CacheLimits;
+  /** The cache for answers that say that a name or record type does not exist. */
   readonly denial: CacheLimits;
   /** The TTL of failures in seconds. */
   readonly failureTtl: number;
@@ -45,12 +47,15 @@ export interface CacheOptions {
  * capacity is therefore rounded to a multiple of this number.
  */
 const SHARDS = 256;
-const roundCapacity = (requested: number): number => SHARDS * Math.max(4, Math.floor(requested / SHARDS));
+const MIN_SHARD_CAPACITY = 4;
+const roundCapacity = (requested: number): number =>
+  SHARDS * Math.max(MIN_SHARD_CAPACITY, Math.floor(requested / SHARDS));
 const DEFAULT_CAPACITY = roundCapacity(10_000);
 const MAX_TTL = 3600;
 const MIN_TTL = 5;
 const HOUR_MS = 3_600_000;
 const MAX_FAILURE_MS = 5 * 60_000;
+const ROOT_ZONE = "";
 
 const DEFAULTS: Omit<CacheOptions, "zones"> = {
   success: { capacity: DEFAULT_CAPACITY, maxTtl: MAX_TTL, minTtl: MIN_TTL, except: [] },
@@ -67,6 +72,7 @@ function parseTtl(text: string, line: number): number {
   return ttl;
 }
 
+/** Parses the arguments `CAPACITY [MAX_TTL [MIN_TTL]]`. */
 function parseLimits(property: CorefileDirective, current: CacheLimits): CacheLimits {
   const { line } = property;
   const [capacity, max, min] = requiredArgs(property);
@@ -132,7 +138,8 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
     const [cacheType, ...zones] = requiredArgs(property);
     if (cacheType !== "success" && cacheType !== "denial")
       throw new CorefileError(property.line, 'cache type for disable must be "success" or "denial"');
-    return { [cacheType]: { ...current[cacheType], except: zones.length > 0 ? zones.map(normalizeZone) : [""] } };
+    const except = zones.length > 0 ? zones.map(normalizeZone) : [ROOT_ZONE];
+    return { [cacheType]: { ...current[cacheType], except } };
   },
 };
 
@@ -141,6 +148,7 @@ const PROPERTIES: PropertyReaders<typeof DEFAULTS> = {
  * Throws CorefileError. Source: CoreDNS plugin/cache/setup.go.
  */
 export function cacheOptions(directive: CorefileDirective, zones: readonly string[]): CacheOptions {
+  // The syntax is `cache [TTL] [ZONES...]`.
   const [first, ...rest] = directive.args;
   let options = DEFAULTS;
   let zoneArgs = directive.args;

@@ -24,6 +24,7 @@ import { formatHostPort, type UpstreamAddress } from "./channel.js";
 export interface ForwardOptions {
   /** The zone whose names are forwarded. */
   readonly from: string;
+  /** The zones within `from` that are not forwarded. */
   readonly except: readonly string[];
   readonly to: readonly UpstreamAddress[];
   readonly policy: "random" | "round_robin" | "sequential";
@@ -33,16 +34,20 @@ export interface ForwardOptions {
   readonly maxFails: number;
   /** The maximum number of attempts for a query. 0 retries until the deadline. */
   readonly maxAttempts: number | undefined;
+  /** The health check query: how often it is sent, whether it requests recursion, and the name that it asks for. */
   readonly health: { readonly interval: number; readonly recursion: boolean; readonly name: string };
   /** The time after which an idle connection is closed. */
   readonly expire: number;
+  /** The age after which a connection is no longer reused, or 0 for no limit. */
   readonly maxAge: number;
+  /** The maximum number of idle connections, or 0 for no limit. */
   readonly maxIdle: number;
   readonly readTimeout: number;
   /** The maximum number of concurrent queries, or 0 for no limit. */
   readonly maxConcurrent: number;
   /** The response codes that cause the query to be passed to the next `forward` directive. */
   readonly next: readonly number[];
+  /** Whether a successful answer without records also passes the query to the next `forward` directive. */
   readonly nextOnNodata: boolean;
   /** The response codes that cause the query to be retried on the next upstream server. */
   readonly failover: readonly number[];
@@ -119,25 +124,29 @@ const parseRcodes = (property: CorefileDirective): number[] =>
     return rcode;
   });
 
+function parseHealthDomain(property: CorefileDirective, domain: string | undefined): string {
+  if (domain === undefined) throw argError(property);
+  try {
+    return normalizeZone(splitHostPort(domain).hosts[0]);
+  } catch {
+    throw new CorefileError(property.line, `health_check: invalid domain name ${domain}`);
+  }
+}
+
+/** Parses `health_check DURATION [no_rec] [domain NAME]`. */
 function parseHealthCheck(property: CorefileDirective): ForwardOptions["health"] {
   const { line } = property;
   const [intervalText, ...options] = requiredArgs(property);
   const interval = parseDurationArg(intervalText, line);
   // The message shows the interval in nanoseconds.
   if (interval < 0) throw new CorefileError(line, `health_check can't be negative: ${interval * 1e6}`);
-  let health = { ...DEFAULTS.health, interval };
-  for (let i = 0; i < options.length; i++) {
-    if (options[i] === "no_rec") health = { ...health, recursion: false };
-    else if (options[i] !== "domain") throw new CorefileError(line, `health_check: unknown option ${options[i]}`);
-    else {
-      const domain = options[++i];
-      if (domain === undefined) throw argError(property);
-      try {
-        health = { ...health, name: normalizeZone(splitHostPort(domain).hosts[0]) };
-      } catch {
-        throw new CorefileError(line, `health_check: invalid domain name ${domain}`);
-      }
-    }
+
+  const health = { ...DEFAULTS.health, interval };
+  while (options.length > 0) {
+    const option = options.shift();
+    if (option === "no_rec") health.recursion = false;
+    else if (option === "domain") health.name = parseHealthDomain(property, options.shift());
+    else throw new CorefileError(line, `health_check: unknown option ${option}`);
   }
   return health;
 }
@@ -168,6 +177,9 @@ const propertyError = (property: CorefileDirective): CorefileError =>
     ? new CorefileError(property.line, `${property.name} is not supported; other servers are asked over UDP and TCP`)
     : unknownProperty(property);
 
+/** Removes a suffix such as `%eth0`. */
+const withoutIPv6Zone = (host: string): string => host.replace(/%.*/, "");
+
 /**
  * Reads the name servers from a file in resolv.conf format. If the file cannot be read, throws an error with CoreDNS's
  * wording.
@@ -184,7 +196,7 @@ function readNameservers(file: string): UpstreamAddress[] {
   }
   const lines = text.split("\n").map((line) => line.trim().split(/\s+/));
   return lines.flatMap(([word, host]) =>
-    word === "nameserver" && host !== undefined ? [{ host: host.replace(/%.*/, ""), port: PORT }] : [],
+    word === "nameserver" && host !== undefined ? [{ host: withoutIPv6Zone(host), port: PORT }] : [],
   );
 }
 
@@ -197,11 +209,12 @@ function parseUpstream(text: string, folder: string): UpstreamAddress[] {
   if (transport !== "dns")
     throw new Error(`'${transport}' is not supported as a destination protocol in forward: ${text}`);
   if (rest === "") throw new Error(`invalid address: ${JSON.stringify(text)}`);
+
   // Matches `[ipv6]:port` and `host:port`.
   const [, bracketed, bareHost, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(rest) ?? [];
   const host = bracketed ?? bareHost ?? rest.replace(/^\[|\]$/g, "");
-  // Ignore an IPv6 zone, such as `%eth0`.
-  if (isIP(host.replace(/%.*/, "")) > 0) return [{ host, port: port === undefined ? PORT : Number(port) }];
+  if (isIP(withoutIPv6Zone(host)) > 0) return [{ host, port: port === undefined ? PORT : Number(port) }];
+
   const file = path.resolve(folder, rest);
   try {
     return readNameservers(file);
@@ -221,6 +234,14 @@ function parseUpstreams(args: readonly string[], folder: string): UpstreamAddres
   return [...byAddress.values()];
 }
 
+function parseForwardedZone(from: string, line: number): string {
+  try {
+    return parseZones(from)[0];
+  } catch {
+    throw new CorefileError(line, `unable to normalize '${from}'`);
+  }
+}
+
 /**
  * Reads a `forward` directive; relative file names start from `folder`. Throws CorefileError. Source: CoreDNS
  * plugin/forward/setup.go.
@@ -229,13 +250,7 @@ export function forwardOptions(directive: CorefileDirective, folder: string): Fo
   const { args, line } = directive;
   const [from, ...to] = args;
   if (from === undefined || to.length === 0) throw argError(directive);
-  const zone = atLine(line, () => {
-    try {
-      return parseZones(from)[0];
-    } catch {
-      throw new Error(`unable to normalize '${from}'`);
-    }
-  });
+  const zone = parseForwardedZone(from, line);
   const options = parseProperties(directive, DEFAULTS, PROPERTIES, propertyError);
   if (options.maxAge > 0 && options.maxAge < options.expire)
     throw new CorefileError(line, "max_age must not be less than expire");

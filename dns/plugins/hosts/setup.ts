@@ -61,11 +61,13 @@ export function hostsOptions(directive: CorefileDirective, zones: readonly strin
   };
   const inline: string[] = [];
   for (const property of blockProperties(directive)) {
-    if (Object.hasOwn(PROPERTIES, property.name))
+    if (Object.hasOwn(PROPERTIES, property.name)) {
       options = { ...options, ...PROPERTIES[property.name](property, options) };
+      continue;
+    }
     // Any other line is an inline hosts entry. Such entries must come before `fallthrough`.
-    else if (options.fallthrough.length > 0) throw unknownProperty(property);
-    else inline.push([property.name, ...property.args].join(" "));
+    if (options.fallthrough.length > 0) throw unknownProperty(property);
+    inline.push([property.name, ...property.args].join(" "));
   }
   if (options.fallthroughUnsupported && options.fallthrough.length === 0)
     throw new CorefileError(directive.line, "fallthrough_unsupported requires fallthrough");
@@ -81,9 +83,10 @@ function createChangeReader(file: string): HostsFile["read"] {
   return async () => {
     try {
       const { mtimeMs, size } = await stat(file);
-      if (lastVersion === `${mtimeMs} ${size}`) return undefined;
+      const version = `${mtimeMs} ${size}`;
+      if (version === lastVersion) return undefined;
       const text = decodeText(await readFile(file));
-      lastVersion = `${mtimeMs} ${size}`;
+      lastVersion = version;
       return text;
     } catch {
       // Keep using the previous contents if the file was deleted.
@@ -96,7 +99,8 @@ function createChangeReader(file: string): HostsFile["read"] {
  * Throws if the hosts file cannot be accessed. A missing file only causes a warning, because it may be created later.
  */
 function checkHostsFile({ args, line }: CorefileDirective, file: string, log: SetupContext["log"]): void {
-  if (args.length === 0) return;
+  const usesDefaultFile = args.length === 0;
+  if (usesDefaultFile) return;
   try {
     if (statSync(file).isDirectory()) log.warn({ plugin: "hosts" }, `Hosts file "${file}" is a directory`);
   } catch (error) {

@@ -1,7 +1,6 @@
 import { parseLabelSelector, type Selector } from "../../../api/kinds/labels.js";
 import { type CorefileDirective, CorefileError } from "../../corefile/directive.js";
 import {
-  atLine,
   expectArgs,
   type PropertyReaders,
   parseDurationArg,
@@ -54,13 +53,14 @@ function parseSelector(text: string): Selector {
 
 function parseLabelMatcher(property: CorefileDirective, description: string): (labels: ZoneLabels) => boolean {
   const text = requiredArgs(property).join(" ");
-  return atLine(property.line, () => {
-    try {
-      return parseSelector(text).matches;
-    } catch (error) {
-      throw new Error(`unable to parse ${description} value: '${text}': ${(error as Error).message}`);
-    }
-  });
+  try {
+    return parseSelector(text).matches;
+  } catch (error) {
+    throw new CorefileError(
+      property.line,
+      `unable to parse ${description} value: '${text}': ${(error as Error).message}`,
+    );
+  }
 }
 
 function parsePodsMode(property: CorefileDirective): PodsMode {
@@ -88,10 +88,10 @@ const PROPERTIES: PropertyReaders<KubernetesOptions> = {
   fallthrough: ({ args }) => ({ fallthrough: fallthroughZones(args) }),
   ttl: (property) => ({ ttl: parseTtl(property) }),
   noendpoints: (property) => ({ noEndpoints: parseFlag(property) }),
-  ignore({ args, line }) {
-    if (args.length > 0 && args[0] !== "empty_service")
-      throw new CorefileError(line, `unable to parse ignore value: '${args[0]}'`);
-    return args.length > 0 ? { ignoreEmpty: true } : {};
+  ignore({ args: [value], line }) {
+    if (value === undefined) return {};
+    if (value !== "empty_service") throw new CorefileError(line, `unable to parse ignore value: '${value}'`);
+    return { ignoreEmpty: true };
   },
   startup_timeout(property) {
     // Validated but unused: the zone is synced before the first query.

@@ -85,6 +85,9 @@ const SERVICE_NAME = "kubernetes.io/service-name";
 const NO_PORT: readonly ZonePort[] = [{ name: "", protocol: "", port: -1 }];
 const NO_ENDPOINTS: readonly ZoneEndpoint[] = [];
 const FINISHED_PHASES = new Set(["Succeeded", "Failed", "Unknown"]);
+const MAX_DNS_LABEL_LENGTH = 63;
+/** The DNS label under which all endpoints of a Service are indexed. */
+const ALL_HOSTS = "";
 
 const sameLabels = (a: ZoneLabels, b: ZoneLabels): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
 
@@ -131,7 +134,7 @@ function toZoneService(object: Service): ZoneService {
 
 /** The name of the endpoint's pod, or "" if it has none or the name is too long for a DNS label. */
 const podLabel = ({ targetRef }: Endpoint): string =>
-  targetRef?.name && targetRef.name.length < 64 ? targetRef.name : "";
+  targetRef?.name && targetRef.name.length <= MAX_DNS_LABEL_LENGTH ? targetRef.name : "";
 
 function toSlice(object: EndpointSlice): Slice {
   const ports = toZonePorts(object.ports);
@@ -187,7 +190,8 @@ class GroupedObjects<T> {
     this.#objects.set(key, object);
     for (const group of this.groupsOf(object)) {
       const members = this.#groups.get(group) ?? new Set();
-      this.#groups.set(group, members.add(key));
+      members.add(key);
+      this.#groups.set(group, members);
     }
   }
 
@@ -198,7 +202,8 @@ class GroupedObjects<T> {
     this.#objects.delete(key);
     for (const group of this.groupsOf(object)) {
       const members = this.#groups.get(group);
-      if (members?.delete(key) && members.size === 0) this.#groups.delete(group);
+      members?.delete(key);
+      if (members?.size === 0) this.#groups.delete(group);
     }
     return object;
   }
@@ -231,10 +236,7 @@ export class ClusterZone implements ZoneView {
   ]);
   /** Indexed by `namespace/address`. */
   readonly #pods = new GroupedObjects<ZonePod>(({ addresses }) => addresses);
-  /**
-   * Caches each Service's endpoints by DNS label. Entries are rebuilt at the first query after a change. The empty
-   * label maps to all endpoints.
-   */
+  /** Caches each Service's endpoints by DNS label. Entries are rebuilt at the first query after a change. */
   readonly #hosts = { host: new Map<string, EndpointsByHost>(), podHost: new Map<string, EndpointsByHost>() };
 
   /** `now` returns milliseconds since the epoch. */
@@ -243,6 +245,7 @@ export class ClusterZone implements ZoneView {
   }
 
   get serial(): number {
+    // A serial is an unsigned 32-bit number.
     return Math.floor(this.#modified / 1000) >>> 0;
   }
 
@@ -268,12 +271,9 @@ export class ClusterZone implements ZoneView {
     const old = this.#services.get(key);
     this.#services.put(key, service);
     this.generation++;
-    if (
-      !old ||
-      old.externalName !== service.externalName ||
-      JSON.stringify(old.ports) !== JSON.stringify(service.ports)
-    )
-      this.#touch();
+    const keepsSerial =
+      old?.externalName === service.externalName && JSON.stringify(old.ports) === JSON.stringify(service.ports);
+    if (!keepsSerial) this.#touch();
   }
 
   removeService(object: ApiObject): void {
@@ -345,7 +345,7 @@ export class ClusterZone implements ZoneView {
   endpoints(
     namespace: string,
     service: string,
-    host = "",
+    host = ALL_HOSTS,
     hostField: "host" | "podHost" = "host",
   ): readonly ZoneEndpoint[] {
     const key = `${namespace}/${service}`;
@@ -353,14 +353,14 @@ export class ClusterZone implements ZoneView {
     if (!hosts) {
       hosts = this.#indexHosts(key, hostField);
       // Cache only Services that have endpoints. Otherwise queries for made-up names could fill the memory.
-      if (hosts.get("")?.length) this.#hosts[hostField].set(key, hosts);
+      if (hosts.get(ALL_HOSTS)?.length) this.#hosts[hostField].set(key, hosts);
     }
     return hosts.get(host) ?? NO_ENDPOINTS;
   }
 
   #indexHosts(key: string, hostField: "host" | "podHost"): EndpointsByHost {
     const all: ZoneEndpoint[] = [];
-    const hosts: EndpointsByHost = new Map([["", all]]);
+    const hosts: EndpointsByHost = new Map([[ALL_HOSTS, all]]);
     for (const { endpoints } of this.#slices.listGroup(key)) {
       for (const endpoint of endpoints) {
         all.push(endpoint);
@@ -382,8 +382,9 @@ export class ClusterZone implements ZoneView {
     for (const { namespace, service, labels, endpoints } of this.#slices.listGroup(address)) {
       // The endpoints of a slice that belongs to no Service have no DNS name.
       if (service === "") continue;
-      for (const endpoint of endpoints)
+      for (const endpoint of endpoints) {
         if (endpoint.address?.text === address) placed.push({ namespace, service, host: endpoint[hostField], labels });
+      }
     }
     return placed;
   }

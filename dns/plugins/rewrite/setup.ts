@@ -13,7 +13,10 @@ const MAX_TTL = 0xffffffff;
 const UNBOUNDED_TTL = 2_147_483_647;
 const MAX_RCODE = 23;
 
-/** Reads the arguments of a rule after its type. Throws CorefileError. */
+/**
+ * Reads the arguments of a rule after its type. With `stop`, no later rule is tried once this one matches. Throws
+ * CorefileError.
+ */
 type RuleReader = (stop: boolean, args: readonly string[], line: number) => RewriteRule;
 
 const typeRule: RuleReader = (stop, args, line) => {
@@ -40,23 +43,25 @@ function parseTtlRange(text: string, line: number): { readonly min: number; read
  * Creates the parser for a rule that changes only the answer. The syntax is `[MATCH] NAME`, followed by `argCount`
  * arguments.
  */
-const answerRule =
-  (
-    kind: string,
-    argCount: number,
-    parseResponseRule: (args: readonly string[], line: number) => ResponseRule,
-  ): RuleReader =>
-  (stop, args, line) => {
-    if (args.length < argCount + 1)
-      throw new CorefileError(line, `too few (${args.length}) arguments for a ${kind} rule`);
-    if (args.length > argCount + 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);
-    const [match, name] = args.length === argCount + 2 ? [args[0].toLowerCase(), args[1]] : ["exact", args[0]];
+function answerRule(
+  kind: string,
+  argCount: number,
+  parseResponseRule: (args: readonly string[], line: number) => ResponseRule,
+): RuleReader {
+  return (stop, args, line) => {
+    const matchArgs = args.slice(0, -argCount);
+    if (matchArgs.length === 0) throw new CorefileError(line, `too few (${args.length}) arguments for a ${kind} rule`);
+    if (matchArgs.length > 2) throw new CorefileError(line, `many few arguments for a ${kind} rule`);
+
+    const [matchType, name] = matchArgs.length === 2 ? matchArgs : ["exact", ...matchArgs];
+    const match = matchType.toLowerCase();
     const responseRule = parseResponseRule(args.slice(-argCount), line);
     if (!isMatchType(match))
       throw new CorefileError(
         line,
         `${kind} rule supports only exact, prefix, suffix, substring, and regex name matching`,
       );
+
     // The replacer is only used to test whether a name matches, so its replacement is empty.
     const replace = createReplacer(match, name, "", line);
     return {
@@ -64,6 +69,7 @@ const answerRule =
       rewrite: (question) => (replace(question.name) === undefined ? undefined : { responseRules: [responseRule] }),
     };
   };
+}
 
 const parseRcode = (text: string, subject: string, line: number): number => {
   const rcode = /^\d+$/.test(text) && Number(text) <= MAX_RCODE ? Number(text) : rcodeNumber(text.toUpperCase());
@@ -85,31 +91,33 @@ const RULES: Readonly<Record<string, RuleReader>> = {
   },
 };
 
+/** Returns the words of a rule, which may be written on the directive's line or in a block. */
+function ruleWords(directive: CorefileDirective): readonly string[] {
+  if (directive.args.length >= 2) return directive.args;
+  return [...directive.args, ...blockProperties(directive).flatMap((property) => [property.name, ...property.args])];
+}
+
 /**
  * Parses one `rewrite` directive. Throws CorefileError if it is invalid. Source: CoreDNS plugin/rewrite/rewrite.go
  * newRule.
  */
 function parseRule(directive: CorefileDirective): RewriteRule {
   const { line } = directive;
-  // The rule may also be written in a block, whose words are then read as arguments.
-  const args =
-    directive.args.length < 2
-      ? [...directive.args, ...blockProperties(directive).flatMap((property) => [property.name, ...property.args])]
-      : directive.args;
+  const args = ruleWords(directive);
   if (args.length === 0) throw new CorefileError(line, "no rule type specified for rewrite");
+
+  // The syntax is `[stop|continue] TYPE ARGS...`.
   const mode = args[0].toLowerCase();
   const hasMode = mode === "stop" || mode === "continue";
   if (hasMode && args.length < 2) throw new CorefileError(line, `${mode} rule must begin with a rule type`);
   const [type, ...rest] = hasMode ? args.slice(1) : args;
+  const stop = mode !== "continue";
+
   const kind = type.toLowerCase();
-  if (Object.hasOwn(RULES, kind)) return RULES[kind](mode !== "continue", rest, line);
-  const isUnsupported = UNSUPPORTED.includes(kind);
-  throw new CorefileError(
-    line,
-    isUnsupported
-      ? `${kind} rules are not supported; name, type, ttl and rcode rules are`
-      : `invalid rule type ${JSON.stringify(args[0])}`,
-  );
+  if (Object.hasOwn(RULES, kind)) return RULES[kind](stop, rest, line);
+  if (UNSUPPORTED.includes(kind))
+    throw new CorefileError(line, `${kind} rules are not supported; name, type, ttl and rcode rules are`);
+  throw new CorefileError(line, `invalid rule type ${JSON.stringify(args[0])}`);
 }
 
 export const setup: PluginSetup = (_directive, _context, directives) => rewrite(directives.map(parseRule));

@@ -31,6 +31,8 @@ const GAP = 0.8;
 
 /** The number of pod symbols per line. */
 const SYMBOLS_PER_ROW = 10;
+/** The number of states whose pod counts share a line. */
+const COUNTS_PER_ROW = 2;
 /** A workload with more pods than this is folded. The threshold depends on the size of the map. */
 const FOLD_THRESHOLDS = { small: 8, large: 3, crowded: 1 };
 /** A map is "large" with more pods than this, and "crowded" with more workloads than this. */
@@ -46,7 +48,7 @@ export interface MapSlot {
   readonly height: number;
   /** Whether the slot stands for a removed StatefulSet pod, which is still drawn because its claims remain. */
   readonly isKept: boolean;
-  /** The lines below the pod's name. Undefined if the pod is collapsed. */
+  /** The lines below the pod's name. Undefined if the pod is folded. */
   readonly notes: PodNotes | undefined;
 }
 
@@ -105,10 +107,13 @@ function createRemovedPodSlots({ namespace, name, retainedClaims }: WorkloadMode
 }
 
 /** Returns a workload's wait reason. The unnamed group of standalone pods uses the first reason among its pods. */
-const reasonOf = (
+function reasonOf(
   { key, name, slots }: WorkloadModel,
   waits: ReadonlyMap<string, ShownReason>,
-): ShownReason | undefined => (name === "" ? slots.flatMap((slot) => waits.get(slot.key) ?? [])[0] : waits.get(key));
+): ShownReason | undefined {
+  if (name !== "") return waits.get(key);
+  return slots.map((slot) => waits.get(slot.key)).find((reason) => reason !== undefined);
+}
 
 /** Returns the revision of a ReplicaSet, or 0 for other owners. */
 function revisionOf(snapshot: ClusterSnapshot, key: string): number {
@@ -134,66 +139,73 @@ function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): read
   return comparisons.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? comparisons[0] ?? [];
 }
 
+const countStates = (slots: readonly PodSlot[]): number => new Set(slots.map(({ look }) => look)).size;
+
+/** Stacks the cards of pods downwards from `top`. Folded pods have no cards, so their slots all stay at `top`. */
+function placeSlots(
+  model: ViewModel,
+  slots: readonly PodSlot[],
+  removedPodSlots: ReadonlySet<PodSlot>,
+  top: number,
+  form: PodsForm,
+): Pick<MapSection, "height" | "slots" | "labels"> {
+  const placedSlots: MapSlot[] = [];
+  let nextTop = top;
+  for (const slot of slots) {
+    const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
+    const height = ROW + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
+    placedSlots.push({ slot, top: nextTop, height: height - CARD_GAP, isKept: removedPodSlots.has(slot), notes });
+    // A pod with several claims has a row for each of them.
+    if (notes) nextTop += Math.max(height, ROW * slot.claims.length);
+  }
+  if (form === "names") return { height: nextTop - top, slots: placedSlots, labels: [] };
+
+  const labels = closestLabels(model, slots);
+  const rows = Math.ceil(form === "signs" ? slots.length / SYMBOLS_PER_ROW : countStates(slots) / COUNTS_PER_ROW);
+  return { height: SYMBOL_ROW_HEIGHT * rows + labels.length * LINE_HEIGHT, slots: placedSlots, labels };
+}
+
 /** Lays out a workload's sections starting at `sectionsTop`, oldest revision first. */
 function layOutSections(model: ViewModel, group: WorkloadModel, sectionsTop: number, form: PodsForm): MapSection[] {
   const { snapshot } = model;
   const slotsByOwner = new Map<string, PodSlot[]>();
   for (const slot of group.slots) addTo(slotsByOwner, slot.pod?.owner ?? group.key, slot);
   const removedPodSlots = new Set(createRemovedPodSlots(group));
-  if (removedPodSlots.size > 0)
-    slotsByOwner.set(group.key, [...(slotsByOwner.get(group.key) ?? []), ...removedPodSlots]);
+  for (const slot of removedPodSlots) addTo(slotsByOwner, group.key, slot);
+
   let nextTop = sectionsTop;
   const sorted = [...slotsByOwner].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
   return sorted.map(([key, slots]): MapSection => {
-    // When pods are collapsed, labelling a Deployment's only ReplicaSet adds no information.
+    // When pods are folded, labelling a Deployment's only ReplicaSet adds no information.
     const hasLabel = key !== group.key && group.name !== "" && (form === "names" || slotsByOwner.size > 1);
     const labelTop = hasLabel ? nextTop : undefined;
     const top = nextTop + (hasLabel ? LABEL_HEIGHT : 0);
-    let nextSlotTop = top;
-    const placedSlots = slots.map((slot): MapSlot => {
-      const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
-      const height = ROW + (notes ? countCardLines(slot, notes) * LINE_HEIGHT : 0);
-      const placedSlot = {
-        slot,
-        top: nextSlotTop,
-        height: height - CARD_GAP,
-        isKept: removedPodSlots.has(slot),
-        notes,
-      };
-      // a pod with several claims has a row for each of them
-      if (notes) nextSlotTop += Math.max(height, ROW * slot.claims.length);
-      return placedSlot;
-    });
-    const labels = form === "names" ? [] : closestLabels(model, slots);
-    // In the "counts" form, each row shows the pod counts of two states.
-    const rows = form === "signs" ? Math.ceil(slots.length / SYMBOLS_PER_ROW) : Math.ceil(countStates(slots) / 2);
-    const height = form === "names" ? nextSlotTop - top : SYMBOL_ROW_HEIGHT * rows + labels.length * LINE_HEIGHT;
+    const { height, slots: placedSlots, labels } = placeSlots(model, slots, removedPodSlots, top, form);
     nextTop = top + height + (form === "names" ? 0 : BOTTOM_PADDING);
     return { key, labelTop, top, height, form, slots: placedSlots, labels };
   });
 }
 
-const countStates = (slots: readonly PodSlot[]): number => new Set(slots.map(({ look }) => look)).size;
-
 export const countPods = (groups: readonly WorkloadModel[]): number =>
   groups.reduce((sum, { slots }) => sum + slots.length, 0);
 export const isLarge = (groups: readonly WorkloadModel[]): boolean => countPods(groups) > LARGE_MAP;
+
+function cardTexts({ slot, notes }: MapSlot): string[] {
+  if (!notes) return [];
+  return [
+    slot.name,
+    slot.pod?.status ?? "",
+    ...notes.dnsNames.map(shortDnsName),
+    ...notes.labels.map(({ text }) => text),
+  ];
+}
 
 /** Returns the length of the longest name, status or label of a pod, which the column must have room for. */
 export function longestText(groups: readonly MapGroup[]): number {
   let longest = 0;
   for (const { slots, labels } of groups.flatMap(({ sections }) => sections)) {
-    const strings = slots.flatMap(({ slot, notes }) =>
-      notes
-        ? [
-            slot.name,
-            slot.pod?.status ?? "",
-            ...notes.dnsNames.map(shortDnsName),
-            ...notes.labels.map(({ text }) => text),
-          ]
-        : [],
-    );
-    for (const { length } of [...strings, ...labels.map(({ text }) => text)]) longest = Math.max(longest, length);
+    const texts = [...slots.flatMap(cardTexts), ...labels.map(({ text }) => text)];
+    for (const { length } of texts) longest = Math.max(longest, length);
   }
   return longest;
 }
@@ -210,44 +222,56 @@ function foldThresholdFor({ groups, pods }: GroupLayoutInput["size"]): number {
   return pods > LARGE_MAP ? FOLD_THRESHOLDS.large : FOLD_THRESHOLDS.small;
 }
 
-export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): readonly MapGroup[] {
-  const { groups, policies } = model;
+/** Decides how a workload's pods are drawn, and whether the user can fold and unfold them. */
+function chooseForm({ size, toggled }: GroupLayoutInput, group: WorkloadModel): { form: PodsForm; canFold: boolean } {
+  const podCount = group.slots.length;
+  const foldedForm = areCounted(podCount, size.pods) ? "counts" : "signs";
+  // A huge workload is always folded.
+  if (podCount > MAX_SYMBOLS.together) return { form: foldedForm, canFold: false };
+
   const foldThreshold = foldThresholdFor(size);
+  const foldsByDefault = podCount > foldThreshold;
+  const isFolded = toggled.has(group.key) ? !foldsByDefault : foldsByDefault;
+  return { form: isFolded ? foldedForm : "names", canFold: podCount > Math.min(foldThreshold, FOLD_THRESHOLDS.large) };
+}
+
+function placeGroup(input: GroupLayoutInput, group: WorkloadModel, top: number): MapGroup {
+  const { model, waits } = input;
+  const groupPolicies = model.policies.filter(
+    (policy) => policy.sources && group.slots.some(({ key }) => policy.pods.has(key)),
+  );
+  const reason = reasonOf(group, waits);
+  const fault = findFailingPod(group);
+  const causeLines = countCauseLines(fault, reason);
+  const { form, canFold } = chooseForm(input, group);
+
+  const policyRowHeight = groupPolicies.length > 0 ? LABEL_HEIGHT : 0;
+  const causeHeight = causeLines > 0 ? causeLines * LINE_HEIGHT + CAUSE_LAYOUT.padding : 0;
+  const sectionsTop = top + TITLE_HEIGHT + policyRowHeight + causeHeight;
+  const sections = layOutSections(model, group, sectionsTop, form);
+  const last = sections.at(-1);
+  const sectionsBottom = last ? last.top + last.height : sectionsTop;
+
+  return {
+    group,
+    policies: groupPolicies,
+    reason,
+    fault,
+    causeLines,
+    top,
+    height: sectionsBottom + BOTTOM_PADDING - top,
+    titleMiddle: top + TITLE_HEIGHT / 2,
+    policyRowMiddle: top + TITLE_HEIGHT + LABEL_HEIGHT / 2,
+    sections,
+    canFold,
+  };
+}
+
+export function placeGroups(input: GroupLayoutInput): readonly MapGroup[] {
   let top = 0;
-  return groups.map((group): MapGroup => {
-    const groupPolicies = policies.filter(
-      (policy) => policy.sources && group.slots.some(({ key }) => policy.pods.has(key)),
-    );
-    const reason = reasonOf(group, waits);
-    const fault = findFailingPod(group);
-    const causeLines = countCauseLines(fault, reason);
-    const isHuge = group.slots.length > MAX_SYMBOLS.together;
-    const foldsByDefault = group.slots.length > foldThreshold;
-    // The user's toggle inverts the default, but a huge workload is always folded.
-    const isFolded = isHuge || (toggled.has(group.key) ? !foldsByDefault : foldsByDefault);
-    const foldedForm = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
-    const sectionsTop =
-      top +
-      TITLE_HEIGHT +
-      (groupPolicies.length > 0 ? LABEL_HEIGHT : 0) +
-      (causeLines > 0 ? causeLines * LINE_HEIGHT + CAUSE_LAYOUT.padding : 0);
-    const sections = layOutSections(model, group, sectionsTop, isFolded ? foldedForm : "names");
-    const last = sections.at(-1);
-    const height = (last ? last.top + last.height : sectionsTop) + BOTTOM_PADDING - top;
-    const placed = {
-      group,
-      policies: groupPolicies,
-      reason,
-      fault,
-      causeLines,
-      top,
-      height,
-      titleMiddle: top + TITLE_HEIGHT / 2,
-      policyRowMiddle: top + TITLE_HEIGHT + LABEL_HEIGHT / 2,
-      sections,
-      canFold: group.slots.length > Math.min(foldThreshold, FOLD_THRESHOLDS.large) && !isHuge,
-    };
-    top += height + GAP;
+  return input.model.groups.map((group) => {
+    const placed = placeGroup(input, group, top);
+    top += placed.height + GAP;
     return placed;
   });
 }

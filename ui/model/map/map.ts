@@ -75,7 +75,9 @@ function inNamespace(model: ViewModel, namespace: string): ViewModel {
 
 export interface MapLayoutInput {
   readonly model: ViewModel;
+  /** Why objects are not ready, by their keys. */
   readonly waits: ReadonlyMap<string, ShownReason>;
+  /** The keys of workloads that the user has folded or unfolded. */
   readonly toggled: ReadonlySet<string>;
   /** How many pages of workloads to draw; one by default. */
   readonly pages?: number;
@@ -86,6 +88,7 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
   const groups = placeGroups(input);
   const bottom = groups.reduce((max, { top, height }) => Math.max(max, top + height), 0);
   const storage = placeStorage(model, groups, bottom === 0 ? 0 : bottom + UNUSED_STORAGE_GAP);
+
   const sizes = {
     ingresses: model.ingresses.length,
     services: model.services.length,
@@ -95,17 +98,17 @@ function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): M
   };
   const columns = COLUMNS.filter((column) => sizes[column] > 0);
   const columnIndex = (column: MapColumn): number => columns.indexOf(column);
+
+  // Services and Ingresses are placed according to the vertical centres of their backends.
   const pods = podAnchors(groups, columnIndex("pods"));
   const groupMiddles = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
-  const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
-  const middlesBehind = (service: string): readonly number[] =>
+  const podMiddleOf = (key: string): number | undefined => pods.get(key)?.middle;
+  const backendMiddlesOf = (service: string): readonly number[] =>
     (backends.get(service) ?? []).flatMap((group) => groupMiddles.get(group) ?? []);
-  const cards = {
-    ...placeServicesAndIngresses(model, { podMiddleOf: middleOf, backendMiddlesOf: middlesBehind }),
-    ...storage,
-  };
+  const cards = { ...placeServicesAndIngresses(model, { podMiddleOf, backendMiddlesOf }), ...storage };
   const allCards = Object.values(cards).flat();
   const height = allCards.reduce((max, card) => Math.max(max, card.top + card.height), bottom);
+
   const anchors = new Map([
     ...pods,
     ...cardAnchors(cards.ingresses, columnIndex("ingresses")),
@@ -138,16 +141,20 @@ function layOutMap(namespace: string, input: MapLayoutInput, max: number, isDens
   const { groups, backends } = orderWorkloads(namespaceModel);
   const orderedModel = { ...namespaceModel, groups };
   const size = { pods: countPods(input.model.groups), groups: input.model.groups.length };
+  const components = isDense ? splitIntoComponents(orderedModel, backends) : [orderedModel];
+
   const bands = new Map<string, MapSheet[]>();
   // The number of workloads that may still be drawn. Once negative, it counts the items that were left out.
   let remaining = max;
-  for (const part of isDense ? splitIntoComponents(orderedModel, backends) : [orderedModel]) {
+  for (const part of components) {
     if (remaining > 0) {
       const sheet = layOutSheet({ ...input, model: limitWorkloads(part, remaining, backends), size }, backends);
       addTo(bands, sheet.columns.join(), sheet);
     }
+    // A component without workloads counts as one item.
     remaining -= Math.max(1, part.groups.length);
   }
+
   return {
     namespace,
     bands: [...bands.values()].map((sheets) => ({
@@ -177,20 +184,26 @@ const namespacesOf = ({ ingresses, services, groups, volumes }: ViewModel): Read
 /** Counts the namespaces that have something to draw. */
 export const countMaps = (model: ViewModel): number => namespacesOf(model).size;
 
+/**
+ * Returns how many workloads a namespace may show per page. The page's limit is divided only among the namespaces that
+ * exceed an equal share of it.
+ */
+function workloadLimitPerNamespace({ groups }: ViewModel, namespaces: readonly string[]): number {
+  const sizes = new Map<string, number>();
+  for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
+  const equalShare = WORKLOADS_PER_PAGE / namespaces.length;
+  const largeNamespaces = namespaces.filter((namespace) => (sizes.get(namespace) ?? 0) > equalShare);
+  const share = Math.floor(WORKLOADS_PER_PAGE / Math.max(1, largeNamespaces.length));
+  return Math.max(FEW_GROUPS, share);
+}
+
 /** Returns a map for each namespace with pods, Services or claims. */
 export function layOutMaps(input: MapLayoutInput): AllMaps {
   const { groups } = input.model;
   const namespaces = namespacesOf(input.model);
   const shown = [...namespaces].sort().slice(0, MAX_MAPS);
   const isDense = groups.length > FEW_GROUPS || (groups.length > 1 && isLarge(groups));
-  // The page's workload limit is divided only among the namespaces that exceed an equal share of it.
-  const sizes = new Map<string, number>();
-  for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
-  const largeNamespaceCount = shown.filter(
-    (namespace) => (sizes.get(namespace) ?? 0) > WORKLOADS_PER_PAGE / shown.length,
-  ).length;
-  const max =
-    (input.pages ?? 1) * Math.max(FEW_GROUPS, Math.floor(WORKLOADS_PER_PAGE / Math.max(1, largeNamespaceCount)));
-  const maps = shown.map((namespace) => layOutMap(namespace, input, max, isDense));
+  const maxWorkloads = (input.pages ?? 1) * workloadLimitPerNamespace(input.model, shown);
+  const maps = shown.map((namespace) => layOutMap(namespace, input, maxWorkloads, isDense));
   return { maps, isDense, hidden: namespaces.size - maps.length };
 }

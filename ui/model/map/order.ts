@@ -19,46 +19,63 @@ function labelsOf(snapshot: ClusterSnapshot, { key, slots }: WorkloadModel): rea
   return slots.flatMap(({ pod }) => (pod?.labels ? [pod.labels] : []));
 }
 
-/** Workloads with the labels of their pods. */
-type LabelledWorkloads = readonly { readonly group: WorkloadModel; readonly labels: readonly LabelPairs[] }[];
+/** A workload with the labels of its pods. */
+interface LabelledWorkload {
+  readonly group: WorkloadModel;
+  readonly labels: readonly LabelPairs[];
+}
+type LabelledWorkloads = readonly LabelledWorkload[];
 
-/**
- * Creates a function that finds workloads by pod labels. For speed, it checks only the workloads that have the
- * selector's rarest label.
- */
-function createWorkloadFinder(workloads: LabelledWorkloads): (selector: LabelPairs) => readonly WorkloadModel[] {
-  const workloadsByLabel = new Map<string, Set<LabelledWorkloads[number]>>();
-  for (const entry of workloads)
-    for (const labels of entry.labels)
+const selectWorkloads = (workloads: LabelledWorkloads, selector: LabelSelector): WorkloadModel[] =>
+  workloads
+    .filter(({ labels }) => labels.some((podLabels) => matchesValidSelector(selector, podLabels)))
+    .map(({ group }) => group);
+
+/** Indexes workloads by each of their labels, written as `name=value`. */
+function indexByLabel(workloads: LabelledWorkloads): Map<string, Set<LabelledWorkload>> {
+  const workloadsByLabel = new Map<string, Set<LabelledWorkload>>();
+  for (const entry of workloads) {
+    for (const labels of entry.labels) {
       for (const name in labels) {
         const pair = `${name}=${labels[name]}`;
         const entries = workloadsByLabel.get(pair);
         if (entries) entries.add(entry);
         else workloadsByLabel.set(pair, new Set([entry]));
       }
+    }
+  }
+  return workloadsByLabel;
+}
+
+/**
+ * Creates a function that finds workloads by pod labels. For speed, it checks only the workloads that have the
+ * selector's rarest label.
+ */
+function createWorkloadFinder(workloads: LabelledWorkloads): (selector: LabelPairs) => readonly WorkloadModel[] {
+  const workloadsByLabel = indexByLabel(workloads);
   return (selector) => {
     const candidatesPerLabel = Object.entries(selector).map(
-      ([name, value]) => workloadsByLabel.get(`${name}=${value}`) ?? new Set<LabelledWorkloads[number]>(),
+      ([name, value]) => workloadsByLabel.get(`${name}=${value}`) ?? new Set<LabelledWorkload>(),
     );
     const [rarest = []] = candidatesPerLabel.sort((a, b) => a.size - b.size);
-    return [...rarest]
-      .filter(({ labels }) => labels.some((podLabels) => matchesValidSelector({ matchLabels: selector }, podLabels)))
-      .map(({ group }) => group);
+    return selectWorkloads([...rarest], { matchLabels: selector });
   };
 }
 
 /** Returns the workloads behind each Service, by the key of the Service. */
 function findBackends({ services }: ViewModel, workloads: LabelledWorkloads): WorkloadsByService {
-  const find = createWorkloadFinder(workloads);
+  const findBySelector = createWorkloadFinder(workloads);
   let byPod: ReadonlyMap<string, WorkloadModel> | undefined;
+  // A Service without a selector has manually managed endpoints, so its workloads are found through their pods.
+  const findByPods = (pods: readonly { readonly key: string }[]): WorkloadModel[] => {
+    byPod ??= new Map(workloads.flatMap(({ group }) => group.slots.map((slot) => [slot.key, group] as const)));
+    return [...new Set(pods.flatMap((pod) => byPod?.get(pod.key) ?? []))];
+  };
   return new Map(
-    services.map(({ key, service: { selector }, endpoints }) => {
-      if (selector) return [key, find(selector)];
-      // A Service without a selector has manually managed endpoints, so look up their pods instead.
-      byPod ??= new Map(workloads.flatMap(({ group }) => group.slots.map((slot) => [slot.key, group] as const)));
-      const pods = byPod;
-      return [key, [...new Set(endpoints.flatMap((pod) => pods.get(pod.key) ?? []))]];
-    }),
+    services.map(({ key, service: { selector }, endpoints }) => [
+      key,
+      selector ? findBySelector(selector) : findByPods(endpoints),
+    ]),
   );
 }
 
@@ -73,18 +90,14 @@ function findAllowedTraffic(
   policies: readonly PolicyModel[],
   workloads: LabelledWorkloads,
 ): readonly WorkloadTraffic[] {
-  const selectedBy = (selector: LabelSelector) =>
-    workloads
-      .filter(({ labels }) => labels.some((podLabels) => matchesValidSelector(selector, podLabels)))
-      .map(({ group }) => group);
   return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
     const peers = ingress.flatMap(({ from = [] }) => from).filter(({ ipBlock }) => !ipBlock);
     const sameNamespacePeers = peers.filter(({ namespaceSelector }) =>
       peerNamespaces(snapshot, namespace, namespaceSelector)(namespace),
     );
     return {
-      from: new Set(sameNamespacePeers.flatMap(({ podSelector = {} }) => selectedBy(podSelector))),
-      to: selectedBy(pods),
+      from: new Set(sameNamespacePeers.flatMap(({ podSelector = {} }) => selectWorkloads(workloads, podSelector))),
+      to: selectWorkloads(workloads, pods),
     };
   });
 }
@@ -98,12 +111,15 @@ export interface MapOrder {
   readonly backends: WorkloadsByService;
 }
 
-/** Orders the workloads of a single namespace. */
-export function orderWorkloads(model: ViewModel): MapOrder {
-  const { snapshot, groups, ingresses, policies } = model;
-  const workloads = groups.map((group) => ({ group, labels: labelsOf(snapshot, group) }));
-  const backends = findBackends(model, workloads);
-  const allowedTraffic = findAllowedTraffic(snapshot, policies, workloads);
+/**
+ * Sorts workloads so that those behind a Service come first. Ties go first to those that no policy targets, and then to
+ * those that are not StatefulSets.
+ */
+function sortByRole(
+  groups: readonly WorkloadModel[],
+  backends: WorkloadsByService,
+  allowedTraffic: readonly WorkloadTraffic[],
+): WorkloadModel[] {
   const serviceBackends = new Set([...backends.values()].flat());
   // The workloads to which a policy allows connections from at least one other workload.
   const policyTargets = new Set(
@@ -114,12 +130,20 @@ export function orderWorkloads(model: ViewModel): MapOrder {
       }),
     ),
   );
-  // Lower ranks come first. Workloads behind a Service precede the others. Ties go first to those that no policy
-  // targets, and then to those that are not StatefulSets.
   const rank = (workload: WorkloadModel): number =>
     (serviceBackends.has(workload) ? 0 : 4) +
     (policyTargets.has(workload) ? 2 : 0) +
     (workload.kind === "StatefulSet" ? 1 : 0);
+  return [...groups].sort((a, b) => rank(a) - rank(b));
+}
+
+/** Orders the workloads of a single namespace. */
+export function orderWorkloads(model: ViewModel): MapOrder {
+  const { snapshot, groups, ingresses, policies } = model;
+  const workloads = groups.map((group) => ({ group, labels: labelsOf(snapshot, group) }));
+  const backends = findBackends(model, workloads);
+  const allowedTraffic = findAllowedTraffic(snapshot, policies, workloads);
+
   const placed = new Set<WorkloadModel>();
   const unvisitedTraffic = new Set(allowedTraffic);
   // Places workloads and then, breadth-first, those that policies let them connect to. The queue grows during the loop.
@@ -135,7 +159,8 @@ export function orderWorkloads(model: ViewModel): MapOrder {
       }
     }
   };
+
   for (const { routes } of ingresses) placeWithReachable(routes.flatMap(({ to }) => backends.get(to ?? "") ?? []));
-  for (const workload of [...groups].sort((a, b) => rank(a) - rank(b))) placeWithReachable([workload]);
+  for (const workload of sortByRole(groups, backends, allowedTraffic)) placeWithReachable([workload]);
   return { groups: [...placed], backends };
 }

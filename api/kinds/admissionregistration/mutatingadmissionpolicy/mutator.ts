@@ -15,7 +15,13 @@ import {
 import { RawText } from "../../../machinery/exact.js";
 import type { MutatingAdmissionPolicySpec } from "../../schema/api/admissionregistration.v1.js";
 import { MatchConditions } from "../conditions.js";
-import { type ExpressionScope, Expressions, OutOfBudget, type PolicyExpression } from "../expressions.js";
+import {
+  type Evaluated,
+  type ExpressionScope,
+  Expressions,
+  OutOfBudget,
+  type PolicyExpression,
+} from "../expressions.js";
 
 /** The cost budget of one mutation. Source: pkg/apis/cel/config.go RuntimeCELCostBudget. */
 const BUDGET = 10_000_000;
@@ -84,7 +90,7 @@ export class Mutator {
   }
 
   #evaluate(expression: PolicyExpression, scope: ExpressionScope): CelValue {
-    let result: ReturnType<ReturnType<Expressions["startRound"]>["evaluate"]>;
+    let result: Evaluated;
     try {
       result = this.#expressions.startRound(scope, BUDGET).evaluate(expression);
     } catch (error) {

@@ -43,17 +43,20 @@ function kindsOfRule(
   { apiGroups, apiVersions, resources }: NamedRuleWithOperations,
   kinds: KindCatalogue,
 ): readonly Kind[] {
-  const [groups = [], versions = []] = [withoutWildcards(apiGroups), withoutWildcards(apiVersions)];
+  const groups = withoutWildcards(apiGroups) ?? [];
+  const versions = withoutWildcards(apiVersions) ?? [];
+  // Skip wildcards and subresources.
   const concreteResources = (resources ?? []).filter((resource) => !/[*/]/.test(resource)).toSorted();
   return groups.flatMap((group) =>
     versions.flatMap((version) => concreteResources.flatMap((resource) => kindsFor(kinds, group, version, resource))),
   );
 }
 
+const sortKey = ({ group, version, kind }: Kind): string => [group, version, kind].join("\n");
+
 const byName = (a: Kind, b: Kind): number => {
-  const [x, y] = [a, b].map(({ group, version, kind }) => [group, version, kind].join("\n")) as [string, string];
-  if (x < y) return -1;
-  return x > y ? 1 : 0;
+  if (sortKey(a) === sortKey(b)) return 0;
+  return sortKey(a) < sortKey(b) ? -1 : 1;
 };
 
 /** Returns the distinct kinds that a policy's rules name. Stops after the first rule that names too many kinds. */
@@ -68,7 +71,8 @@ function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds
 }
 
 /**
- * Returns the environment in which the expressions of a policy are compiled for objects of one kind. `typeNameSuffix` is appended to the kind to form its CEL type name.
+ * Returns the environment in which the expressions of a policy are compiled for objects of one kind. `typeNameSuffix`
+ * is appended to the kind to form its CEL type name.
  */
 function environmentFor(
   kind: Kind,
@@ -77,14 +81,18 @@ function environmentFor(
   typeNameSuffix: number,
 ): CelEnvironment {
   const names = new TypeNames();
+  /** Registers the CEL type of a kind, and returns the type's name. */
   const declare = ({ kind: name, schema }: Kind): string => {
-    names.typeAtPath(`${name}${typeNameSuffix}`, declaredObject(schema));
-    return `${name}${typeNameSuffix}`;
+    const typeName = `${name}${typeNameSuffix}`;
+    names.typeAtPath(typeName, declaredObject(schema));
+    return typeName;
   };
   const [version = "", group = ""] = (paramKind?.apiVersion ?? "").split("/").reverse();
   const param = paramKind && kinds.findKind(group, version, paramKind.kind ?? "");
-  const variableTypes = new Map<string, Type>();
   const types = { object: declare(kind), params: param ? declare(param) : "dyn", provider: names.provider };
+
+  // The environment sees later additions to this map, so each variable can use those before it.
+  const variableTypes = new Map<string, Type>();
   const environment = admissionEnvironment({
     params: Boolean(paramKind),
     authorizer: true,
@@ -98,25 +106,33 @@ function environmentFor(
   return environment;
 }
 
+/** Returns how many kinds can be checked within `MAX_CHECKED_LENGTH`, but at least one. */
+function maxKindsFor(spec: ValidatingAdmissionPolicySpec): number {
+  // The sum starts at 1 to avoid dividing by zero.
+  const length = [...(spec.validations ?? []), ...(spec.variables ?? [])].reduce(
+    (sum, item) => sum + JSON.stringify(item).length,
+    1,
+  );
+  return Math.max(1, Math.floor(MAX_CHECKED_LENGTH / length));
+}
+
 /** Returns a warning for each validation or message expression that does not compile for one of the matched kinds. */
 export function typeWarnings(
   spec: ValidatingAdmissionPolicySpec,
   kinds: KindCatalogue,
   typeNameSuffix: number,
 ): ExpressionWarning[] {
-  // The sum starts at 1 to avoid dividing by zero.
-  const length = [...(spec.validations ?? []), ...(spec.variables ?? [])].reduce(
-    (sum, item) => sum + JSON.stringify(item).length,
-    1,
-  );
-  const maxKinds = Math.max(1, Math.floor(MAX_CHECKED_LENGTH / length));
   const environments = kindsToCheck(spec, kinds)
-    .slice(0, maxKinds)
-    .map((kind) => [kind, environmentFor(kind, spec, kinds, typeNameSuffix)] as const);
+    .slice(0, maxKindsFor(spec))
+    .map((kind) => ({
+      label: `${kind.group}/${kind.version}, Kind=${kind.kind}`,
+      environment: environmentFor(kind, spec, kinds, typeNameSuffix),
+    }));
+
   const check = (fieldRef: string, expression: string): ExpressionWarning[] => {
-    const errors = environments.flatMap(([{ group, version, kind }, environment]) => {
+    const errors = environments.flatMap(({ label, environment }) => {
       const compiled = environment.compile(expression);
-      return "error" in compiled ? [`${group}/${version}, Kind=${kind}: ${compiled.error}\n`] : [];
+      return "error" in compiled ? [`${label}: ${compiled.error}\n`] : [];
     });
     return errors.length > 0 ? [{ fieldRef, warning: errors.join("\n") }] : [];
   };

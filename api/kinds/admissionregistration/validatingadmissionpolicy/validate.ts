@@ -23,15 +23,15 @@ const MAX_VALUE_EXPRESSION = 5 * 1024;
 function validateValidation(validation: Validation, compiler: PolicyCompiler, path: string): FieldError[] {
   const { expression = "", message = "", messageExpression = "", reason } = validation;
   const errors: FieldError[] = [];
-  const compile = (text: string, expectedType: string, fieldPath: string, extraOptions = {}): void => {
-    errors.push(...compiler.errors(text, [expectedType], fieldPath, extraOptions));
-  };
+
   if (expression.trim() === "") errors.push(required(`${path}.expression`, "expression is not specified"));
-  else compile(expression, "bool", `${path}.expression`);
+  else errors.push(...compiler.errors(expression, ["bool"], `${path}.expression`, {}));
+
   if (messageExpression.trim() !== "")
-    compile(messageExpression, "string", `${path}.messageExpression`, { authorizer: false });
+    errors.push(...compiler.errors(messageExpression, ["string"], `${path}.messageExpression`, { authorizer: false }));
   else if (messageExpression !== "")
     errors.push(invalid(`${path}.messageExpression`, messageExpression, "must be non-empty if specified"));
+
   if (message !== "" && message.trim() === "")
     errors.push(invalid(`${path}.message`, message, "must be non-empty if specified"));
   else if (/[\n\r]/.test(message.trim()))
@@ -47,11 +47,10 @@ function validateAuditAnnotation(
 ): FieldError[] {
   const errors: FieldError[] = [];
   // The annotation's key begins with the policy's name.
+  const fullKey = `${policyName}/${key}`;
   if (policyName === "") errors.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
-  else
-    errors.push(
-      ...isQualifiedName(`${policyName}/${key}`).map((text) => invalid(`${path}.key`, `${policyName}/${key}`, text)),
-    );
+  else errors.push(...isQualifiedName(fullKey).map((text) => invalid(`${path}.key`, fullKey, text)));
+
   const expression = valueExpression.trim();
   const fieldPath = `${path}.valueExpression`;
   if (expression === "") return [...errors, required(fieldPath, "valueExpression is not specified")];
@@ -60,7 +59,38 @@ function validateAuditAnnotation(
   return [...errors, ...compiler.errors(expression, ["string", "null_type"], fieldPath, {}, valueExpression)];
 }
 
-function validateSpec(object: ValidatingAdmissionPolicy, checksConditions: boolean): FieldError[] {
+function validateAuditAnnotations(
+  policyName: string,
+  auditAnnotations: readonly AuditAnnotation[],
+  compiler: PolicyCompiler,
+): FieldError[] {
+  const errors: FieldError[] = [];
+  if (auditAnnotations.length > MAX_AUDIT_ANNOTATIONS) {
+    // The error shows the annotations with their Go field names.
+    const goValues = auditAnnotations.map((annotation) => ({
+      Key: annotation.key ?? "",
+      ValueExpression: annotation.valueExpression ?? "",
+    }));
+    const badValue = new PrintedValue(goJson(goValues));
+    errors.push(
+      invalid("spec.auditAnnotations", badValue, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`),
+    );
+  }
+
+  const keys = new Set<string>();
+  for (const [i, annotation] of auditAnnotations.entries()) {
+    const itemPath = `spec.auditAnnotations[${i}]`;
+    errors.push(...validateAuditAnnotation(policyName, annotation, compiler, itemPath));
+    if (keys.has(annotation.key ?? "")) errors.push(duplicate(`${itemPath}.key`, annotation.key ?? ""));
+    keys.add(annotation.key ?? "");
+  }
+  return errors;
+}
+
+function validateSpec(
+  object: ValidatingAdmissionPolicy,
+  { checksConditions }: { checksConditions: boolean },
+): FieldError[] {
   const spec = object.spec ?? {};
   const { variables = [], validations = [], auditAnnotations = [] } = spec;
   const params = Boolean(spec.paramKind);
@@ -78,37 +108,18 @@ function validateSpec(object: ValidatingAdmissionPolicy, checksConditions: boole
   }
   for (const [i, validation] of validations.entries())
     errors.push(...validateValidation(validation, compiler, `spec.validations[${i}]`));
-  if (auditAnnotations.length > MAX_AUDIT_ANNOTATIONS) {
-    const badValue = new PrintedValue(
-      goJson(
-        auditAnnotations.map((annotation) => ({
-          Key: annotation.key ?? "",
-          ValueExpression: annotation.valueExpression ?? "",
-        })),
-      ),
-    );
-    errors.push(
-      invalid("spec.auditAnnotations", badValue, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`),
-    );
-  }
-  const keys = new Set<string>();
-  for (const [i, annotation] of auditAnnotations.entries()) {
-    const itemPath = `spec.auditAnnotations[${i}]`;
-    errors.push(...validateAuditAnnotation(object.metadata.name ?? "", annotation, compiler, itemPath));
-    if (keys.has(annotation.key ?? "")) errors.push(duplicate(`${itemPath}.key`, annotation.key ?? ""));
-    keys.add(annotation.key ?? "");
-  }
-  return errors;
+  return [...errors, ...validateAuditAnnotations(object.metadata.name ?? "", auditAnnotations, compiler)];
 }
 
-export const validatePolicy = (object: ValidatingAdmissionPolicy): FieldError[] => validateSpec(object, true);
+export const validatePolicy = (object: ValidatingAdmissionPolicy): FieldError[] =>
+  validateSpec(object, { checksConditions: true });
 
 export const validatePolicyUpdate = (
   object: ValidatingAdmissionPolicy,
   old: ValidatingAdmissionPolicy,
 ): FieldError[] => [
   ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
-  ...validateSpec(object, conditionsChanged(object, old)),
+  ...validateSpec(object, { checksConditions: conditionsChanged(object, old) }),
 ];
 
 function validateWarning({ fieldRef = "", warning = "" }: ExpressionWarning, path: string): FieldError[] {

@@ -12,7 +12,6 @@ import {
   Expressions,
   OutOfBudget,
   type PolicyExpression,
-  type Round,
 } from "../expressions.js";
 
 /**
@@ -76,6 +75,7 @@ export class PolicyValidator {
     for (const { name, expression } of variables ?? []) expressions.addVariable(name, expression);
     this.#expressions = expressions;
     this.#conditions = matchConditions?.length ? new MatchConditions(matchConditions, expressions) : undefined;
+
     this.#rules = (validations ?? []).map((validation) => ({
       validation,
       expression: expressions.compile(validation.expression),
@@ -85,6 +85,7 @@ export class PolicyValidator {
     }));
     const messageCount = this.#rules.filter(({ message }) => message).length;
     this.#maxMessageCost = messageCount === 0 ? 0 : (messageCount + (variables?.length ?? 0)) * MAX_EXPRESSION_COST;
+
     this.#annotations = (auditAnnotations ?? []).map(({ key, valueExpression }) => [
       key,
       expressions.compile(valueExpression),
@@ -118,7 +119,7 @@ export class PolicyValidator {
     const round = this.#expressions.startRound(scope, BUDGET);
     const results = this.#rules.map(({ expression }) => round.evaluate(expression));
     const hasFailed = (i: number): boolean => (results[i] as { value?: unknown }).value === false;
-    const messages = this.#evaluateMessages(scope, round, hasFailed);
+    const messages = this.#evaluateMessages(scope, round.remaining, hasFailed);
     return results.flatMap((result, index) => {
       if ("error" in result) return this.#violationsForError(result.error, index);
       if (messages instanceof OutOfBudget)
@@ -138,16 +139,17 @@ export class PolicyValidator {
    */
   #evaluateMessages(
     scope: ExpressionScope,
-    { remaining }: Round,
+    budget: number,
     isNeeded: (index: number) => boolean,
   ): readonly (Evaluated | undefined)[] | OutOfBudget {
-    const hasEnoughBudget = this.#maxMessageCost <= remaining;
-    if (this.#maxMessageCost === 0 || (hasEnoughBudget && !this.#rules.some((_, i) => isNeeded(i)))) return [];
-    const round = this.#expressions.startRound(scope, remaining);
+    if (this.#maxMessageCost === 0) return [];
+    const mayRunOutOfBudget = this.#maxMessageCost > budget;
+    const mustEvaluate = (index: number): boolean => mayRunOutOfBudget || isNeeded(index);
+    if (!this.#rules.some((_, i) => mustEvaluate(i))) return [];
+
+    const round = this.#expressions.startRound(scope, budget);
     try {
-      return this.#rules.map(({ message }, i) =>
-        message && (!hasEnoughBudget || isNeeded(i)) ? round.evaluate(message) : undefined,
-      );
+      return this.#rules.map(({ message }, i) => (message && mustEvaluate(i) ? round.evaluate(message) : undefined));
     } catch (error) {
       if (error instanceof OutOfBudget) return error;
       throw error;
@@ -157,26 +159,28 @@ export class PolicyValidator {
   #annotate(scope: ExpressionScope): PolicyResult {
     if (this.#annotations.length === 0) return EMPTY_RESULT;
     const round = this.#expressions.startRound(scope, BUDGET);
-    const results = this.#annotations.map(([key, expression]) => [key, round.evaluate(expression)] as const);
-    return {
-      violations: [],
-      annotations: results.flatMap(([key, result]) => {
-        const value = "value" in result && typeof result.value === "string" ? result.value.trim() : "";
-        return value === "" ? [] : [[key, value] as const];
-      }),
-      annotationErrors: this.#failsClosed
-        ? results.flatMap(([, result]) => ("error" in result ? [result.error] : []))
-        : [],
-    };
+    const annotations: [key: string, value: string][] = [];
+    const annotationErrors: string[] = [];
+    for (const [key, expression] of this.#annotations) {
+      const result = round.evaluate(expression);
+      const value = trimmedString(result);
+      if (value !== "") annotations.push([key, value]);
+      if ("error" in result && this.#failsClosed) annotationErrors.push(result.error);
+    }
+    return { violations: [], annotations, annotationErrors };
   }
 }
+
+/** Returns an expression's result without surrounding whitespace, or "" if it is not a string. */
+const trimmedString = (result: Evaluated): string =>
+  "value" in result && typeof result.value === "string" ? result.value.trim() : "";
 
 /**
  * Chooses a violation's message: the result of `messageExpression` if it is one short line, or else the static
  * `message`, or else the expression's text.
  */
 function violationMessage({ message = "", expression }: Validation, computed: Evaluated | undefined): string {
-  const value = computed && "value" in computed && typeof computed.value === "string" ? computed.value.trim() : "";
-  const usable = byteLength(value) <= MAX_MESSAGE_BYTES && !value.includes("\n") ? value : "";
-  return usable || message.trim() || `failed expression: ${expression.trim()}`;
+  const value = computed ? trimmedString(computed) : "";
+  if (value !== "" && byteLength(value) <= MAX_MESSAGE_BYTES && !value.includes("\n")) return value;
+  return message.trim() || `failed expression: ${expression.trim()}`;
 }

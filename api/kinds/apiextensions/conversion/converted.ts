@@ -20,7 +20,8 @@ function asTypedObject(value: unknown): JsonMap {
     throw new ConversionReviewError(
       `json: cannot unmarshal ${jsonKind(value)} into Go value of type map[string]interface {}`,
     );
-  if (stringOrEmpty(value.kind) === "" || stringOrEmpty(value.apiVersion).split("/").length > 2)
+  const hasMalformedApiVersion = stringOrEmpty(value.apiVersion).split("/").length > 2;
+  if (stringOrEmpty(value.kind) === "" || hasMalformedApiVersion)
     throw new ConversionReviewError(`Object 'Kind' is missing in '${goJson(value)}'`);
   return value;
 }
@@ -39,11 +40,14 @@ function readStringMap(
   if (converted === undefined || converted === null) return undefined;
   if (!isMap(converted))
     throw new ConversionReviewError(`invalid metadata.${name} of type ${goTypeOf(converted)} in converted object`);
-  for (const [key, value] of Object.entries(converted))
+  for (const [key, value] of Object.entries(converted)) {
     if (typeof value !== "string")
       throw new ConversionReviewError(
         `metadata.${name}[${key}] must be a string, but is ${goTypeOf(value) ?? "<nil>"} in converted object`,
       );
+  }
+
+  // Keys and values are validated only if the webhook has changed the map.
   const map = converted as Record<string, string>;
   const keys = Object.keys(map);
   const isUnchanged =
@@ -78,6 +82,7 @@ export function readConvertedObject(original: ApiObject, objects: readonly unkno
   const errorPrefix = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;
   if (objects.length !== 1)
     throw new ConversionReviewError(`${errorPrefix} returned ${objects.length} objects, expected 1`);
+
   const object = asTypedObject(objects[0]);
   const invalid = (reason: string): ConversionReviewError =>
     new ConversionReviewError(`${errorPrefix} returned invalid ${reason}`);
@@ -87,12 +92,14 @@ export function readConvertedObject(original: ApiObject, objects: readonly unkno
     );
   if (object.kind !== kind)
     throw invalid(`object at index 0: invalid kind (expected ${kind}, received ${stringOrEmpty(object.kind)})`);
+
   const converted = isMap(object.metadata) ? object.metadata : {};
   for (const [field, name] of IMMUTABLE_FIELDS) {
     const expected = metadata[field] ?? "";
     const actual = stringOrEmpty(converted[field]);
     if (expected !== actual) throw invalid(`object: must have the same ${name}: ${expected} != ${actual}`);
   }
+
   try {
     return { ...object, metadata: restoreObjectMeta(metadata, object.metadata) };
   } catch (error) {

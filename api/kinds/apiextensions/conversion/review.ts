@@ -84,6 +84,7 @@ export function convertedObjects(review: unknown, version: ReviewVersion, uid: s
   const responseUid = textAt(response, ["uid"]);
   if (strict && responseUid !== uid)
     throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(responseUid)}`);
+
   const status = textAt(response, ["result", "status"]);
   if (status !== "Success")
     throw new ConversionReviewError(

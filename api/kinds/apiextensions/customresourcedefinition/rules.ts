@@ -38,20 +38,23 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   const stored: readonly string[] | null = object.status?.storedVersions ?? null;
   const fieldPath = "status.storedVersions";
   if (!stored?.length) return [invalid(fieldPath, stored, "must have at least one stored version")];
+
   const versions = versionsOf(object);
   const storedNames = new Set(stored);
   const names = versions.map(({ name }) => name);
   const isDuplicate = repeats(names);
-  const specNames = new Set(names);
-  const lastIndexByName = new Map(stored.map((name, i) => [name, i]));
   // A storage version with a duplicate name counts as missing, even if that name is stored.
   const missingFromStatus = versions.filter(
     ({ name, storage }, i) => storage && (!storedNames.has(name) || isDuplicate[i]),
   );
+
   // A stored version that is no longer in the spec is reported once, at its last index.
+  const specNames = new Set(names);
+  const lastIndexByName = new Map(stored.map((name, i) => [name, i]));
   const removedFromSpec = stored
     .map((name, i) => ({ name, i }))
     .filter(({ name, i }) => lastIndexByName.get(name) === i && !specNames.has(name));
+
   return [
     ...missingFromStatus.map(({ name }) => invalid(fieldPath, stored, `must have the storage version ${name}`)),
     ...removedFromSpec.map(({ name, i }) => {
@@ -65,20 +68,20 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   ];
 }
 
+/** `spec.preserveUnknownFields` may be true only if it already was. */
+function validatePreserveUnknownFields(object: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] {
+  if (!object.spec?.preserveUnknownFields || old?.spec?.preserveUnknownFields) return [];
+  const message =
+    "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
+  return [invalid("spec.preserveUnknownFields", true, message)];
+}
+
 /** Runs the checks that come after spec validation, on both create and update. */
 const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] => [
   ...validateNames(object.status?.acceptedNames ?? {}, "status.acceptedNames"),
   ...validateStoredVersions(object),
   ...validateApproval(object.spec?.group ?? "", object.metadata, old?.metadata),
-  ...(object.spec?.preserveUnknownFields && !old?.spec?.preserveUnknownFields
-    ? [
-        invalid(
-          "spec.preserveUnknownFields",
-          true,
-          "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead",
-        ),
-      ]
-    : []),
+  ...validatePreserveUnknownFields(object, old),
 ];
 
 /**
@@ -87,13 +90,16 @@ const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefi
  */
 const MAX_ERROR_TEXT_LENGTH = 4 * 1024 * 1024;
 
+/** Drops the errors beyond the size limit. The first error is always kept. */
 function truncateErrors(errors: readonly FieldError[]): FieldError[] {
-  let remaining = MAX_ERROR_TEXT_LENGTH;
-  const end = errors.findIndex(({ field, message }) => {
-    remaining -= field.length + message.length;
-    return remaining < 0;
-  });
-  return errors.slice(0, end < 0 ? errors.length : Math.max(1, end));
+  const kept: FieldError[] = [];
+  let totalLength = 0;
+  for (const error of errors) {
+    totalLength += error.field.length + error.message.length;
+    if (totalLength > MAX_ERROR_TEXT_LENGTH && kept.length > 0) break;
+    kept.push(error);
+  }
+  return kept;
 }
 
 export const validateDefinition = (object: CustomResourceDefinition, { features }: Release): FieldError[] =>
@@ -139,9 +145,9 @@ export const validateDefinitionStatus = (
 /** Warns about unknown formats, which validation ignores. An update warns only about newly added formats. */
 export function formatWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
   const oldFormats = new Set(old ? unknownFormats(normalizeSpec(old.spec)) : []);
-  return unknownFormats(normalizeSpec(object.spec)).flatMap((format) =>
-    oldFormats.has(format) ? [] : [`unrecognized format ${quote(format)}`],
-  );
+  return unknownFormats(normalizeSpec(object.spec))
+    .filter((format) => !oldFormats.has(format))
+    .map((format) => `unrecognized format ${quote(format)}`);
 }
 
 /**

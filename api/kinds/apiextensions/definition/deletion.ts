@@ -80,23 +80,25 @@ export function hasObjects(definition: CustomResourceDefinition): boolean {
   return isConditionTrue(definition, "Established") && !isBuiltIn(definition);
 }
 
+const BUILT_IN_RESOURCES = ["apiservices.apiregistration.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"];
 const isBuiltIn = ({ spec }: CustomResourceDefinition): boolean =>
-  ["apiservices.apiregistration.k8s.io", "customresourcedefinitions.apiextensions.k8s.io"].includes(
-    `${spec.names.plural}.${spec.group}`,
-  );
+  BUILT_IN_RESOURCES.includes(`${spec.names.plural}.${spec.group}`);
 
-/** Returns the CRD with its cleanup finalizer removed and its Terminating condition updated. */
-export function markDeletionFinished(definition: CustomResourceDefinition, now: number): CustomResourceDefinition {
-  let condition: DefinitionCondition;
+function deletionFinishedCondition(definition: CustomResourceDefinition): DefinitionCondition {
   if (isBuiltIn(definition))
-    condition = terminatingCondition(
+    return terminatingCondition(
       "False",
       "OverlappingBuiltInResource",
       "instances overlap with built-in resources in storage",
     );
-  else if (isConditionTrue(definition, "Established"))
-    condition = terminatingCondition("False", "InstanceDeletionCompleted", "removed all instances");
-  else condition = terminatingCondition("False", "NeverEstablished", "resource was never established");
+  if (isConditionTrue(definition, "Established"))
+    return terminatingCondition("False", "InstanceDeletionCompleted", "removed all instances");
+  return terminatingCondition("False", "NeverEstablished", "resource was never established");
+}
+
+/** Returns the CRD with its cleanup finalizer removed and its Terminating condition updated. */
+export function markDeletionFinished(definition: CustomResourceDefinition, now: number): CustomResourceDefinition {
+  const condition = deletionFinishedCondition(definition);
   const { metadata } = definition;
   const finalizers = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== CLEANUP_FINALIZER);
   return withTerminating({ ...definition, metadata: { ...metadata, finalizers } }, condition, now);

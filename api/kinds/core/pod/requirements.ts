@@ -29,6 +29,7 @@ export function aggregateContainers(
 ): ResourceList {
   let total: ResourceList = {};
   for (const container of spec.containers ?? []) total = addLists(total, resourcesOf(container));
+
   let sidecars: ResourceList = {};
   let initPeak: ResourceList = {};
   for (const container of spec.initContainers ?? []) {
@@ -36,16 +37,19 @@ export function aggregateContainers(
       total = addLists(total, resourcesOf(container));
       sidecars = addLists(sidecars, resourcesOf(container));
       initPeak = maxLists(initPeak, sidecars);
-    } else initPeak = maxLists(initPeak, addLists(resourcesOf(container), sidecars));
+    } else {
+      initPeak = maxLists(initPeak, addLists(resourcesOf(container), sidecars));
+    }
   }
   return maxLists(total, initPeak);
 }
 
 /**
- * Returns a getter for the maximum of a container's desired, allocated and actual resources. If the resize is infeasible, the desired resources are ignored.
- * Source: determineEffectiveRequests, determineEffectiveLimits.
+ * Returns a getter for the maximum of a container's desired, allocated and actual resources. If the resize is
+ * infeasible, the desired resources are ignored. Source: determineEffectiveRequests, determineEffectiveLimits.
  */
 function resourcesDuringResize(
+  spec: PodSpec,
   status: PodStatus | undefined,
   field: ResourceField,
 ): (container: Container) => SomeList {
@@ -54,8 +58,12 @@ function resourcesDuringResize(
   for (const entry of status?.initContainerStatuses ?? []) statusByName.set(entry.name ?? "", entry);
   const isInfeasible =
     status?.conditions?.find((condition) => condition.type === "PodResizePending")?.reason === "Infeasible";
+
   return (container) => {
     const desired = container.resources?.[field];
+    // Init containers other than sidecars always use the resources in their spec. Source: AggregateContainerRequests.
+    if (spec.initContainers?.includes(container) && !isSidecar(container)) return desired;
+
     const containerStatus = statusByName.get(container.name ?? "");
     if (!containerStatus?.resources) return desired;
     const actual = containerStatus.resources[field];
@@ -66,32 +74,16 @@ function resourcesDuringResize(
 }
 
 /**
- * Wraps `resourcesOf` so that non-sidecar init containers use the resources in their spec. Source:
- * AggregateContainerRequests.
- */
-const exceptInitContainers =
-  (
-    spec: PodSpec,
-    field: ResourceField,
-    resourcesOf: (container: Container) => SomeList,
-  ): ((container: Container) => SomeList) =>
-  (container) =>
-    (spec.initContainers ?? []).includes(container) && !isSidecar(container)
-      ? container.resources?.[field]
-      : resourcesOf(container);
-
-/**
  * Returns the pod's total requests or limits, including its overhead. A pod-level value replaces the containers' total
  * for that resource. If `useStatus` is true, resizes that are still in progress are taken into account.
  */
 export function podRequirements(pod: Pod, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };
-  const resourcesOf = useStatus
-    ? exceptInitContainers(spec, field, resourcesDuringResize(pod.status, field))
-    : undefined;
+  const resourcesOf = useStatus ? resourcesDuringResize(spec, pod.status, field) : undefined;
   let total: Record<string, string> = { ...aggregateContainers(spec, field, resourcesOf) };
   const podLevel = spec.resources?.[field] ?? {};
   for (const [name, amount] of Object.entries(podLevel)) if (isPodLevelResource(name)) total[name] = String(amount);
+
   // Overhead is always added to requests. It is added to a limit only if the pod already has a non-zero limit for that
   // resource.
   const overhead = Object.entries(spec.overhead ?? {}).filter(

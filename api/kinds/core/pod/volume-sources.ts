@@ -38,71 +38,85 @@ const HOST_PATH_TYPES = [
   "Socket",
 ];
 
+/** The formats of iSCSI names, by their first three characters. */
+const ISCSI_NAME_FORMATS = new Map([
+  ["iqn", /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/],
+  ["eui", /^eui.[a-zA-Z0-9]{16}$/],
+  ["naa", /^naa.[a-zA-Z0-9]{32}$/],
+]);
+
+const validateLun = (lun: number, path: string): FieldError[] =>
+  lun < 0 || lun > 255 ? [invalid(path, lun, inclusiveRange(0, 255))] : [];
+
 function validateIscsiName(name: string, path: string): FieldError[] {
-  const kind = name.slice(0, 3);
-  if (!["iqn", "eui", "naa"].includes(kind))
-    return [invalid(path, name, "must be valid format starting with iqn, eui, or naa")];
-  let format: RegExp;
-  if (kind === "iqn") format = /iqn\.\d{4}-\d{2}\.([a-zA-Z0-9.-]+)(:[^,;*&$|\s]+)$/;
-  else if (kind === "eui") format = /^eui.[a-zA-Z0-9]{16}$/;
-  else format = /^naa.[a-zA-Z0-9]{32}$/;
+  const format = ISCSI_NAME_FORMATS.get(name.slice(0, 3));
+  if (!format) return [invalid(path, name, "must be valid format starting with iqn, eui, or naa")];
   return format.test(name) ? [] : [invalid(path, name, "must be valid format")];
 }
 
 function validateISCSI(iscsi: ISCSIVolumeSource, path: string): FieldError[] {
-  const lun = iscsi.lun ?? 0;
+  const usesChap = iscsi.chapAuthDiscovery || iscsi.chapAuthSession;
   return [
     ...requireField(iscsi.targetPortal, `${path}.targetPortal`),
     ...(iscsi.iqn ? validateIscsiName(iscsi.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]),
-    ...(lun < 0 || lun > 255 ? [invalid(`${path}.lun`, lun, inclusiveRange(0, 255))] : []),
-    ...((iscsi.chapAuthDiscovery || iscsi.chapAuthSession) && !iscsi.secretRef ? [required(`${path}.secretRef`)] : []),
+    ...validateLun(iscsi.lun ?? 0, `${path}.lun`),
+    ...(usesChap ? requireField(iscsi.secretRef, `${path}.secretRef`) : []),
     ...(iscsi.initiatorName !== undefined ? validateIscsiName(iscsi.initiatorName, `${path}.initiatorname`) : []),
   ];
 }
 
 const HOST_PORTS = "must be a host:port pair or multiple pairs separated by commas";
+/** Matches `host:port` and `[ipv6]:port`. */
+const HOST_AND_PORT = /^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/;
 
 function validateQuobyte(source: QuobyteVolumeSource, path: string): FieldError[] {
   const errors: FieldError[] = [];
-  if (!source.registry) errors.push(required(`${path}.registry`, HOST_PORTS));
-  else if (byteLength(source.tenant ?? "") >= 65)
+  if (!source.registry) {
+    errors.push(required(`${path}.registry`, HOST_PORTS));
+  } else if (byteLength(source.tenant ?? "") > 64) {
     errors.push(required(`${path}.tenant`, "must be a UUID and may not exceed a length of 64 characters"));
-  else
-    for (const pair of source.registry.split(","))
-      if (!/^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/.test(pair))
-        errors.push(invalid(`${path}.registry`, source.registry, HOST_PORTS));
+  } else {
+    for (const pair of source.registry.split(",")) {
+      if (!HOST_AND_PORT.test(pair)) errors.push(invalid(`${path}.registry`, source.registry, HOST_PORTS));
+    }
+  }
   return [...errors, ...requireField(source.volume, `${path}.volume`)];
 }
 
+const AZURE_MANAGED_DISK_URI = {
+  prefix: "/subscriptions/",
+  format: "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}",
+};
+const AZURE_BLOB_DISK_URI = {
+  prefix: "https://",
+  format: "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd",
+};
+
 function validateAzureDisk(disk: AzureDiskVolumeSource, path: string): FieldError[] {
   const errors = [...requireField(disk.diskName, `${path}.diskName`), ...requireField(disk.diskURI, `${path}.diskURI`)];
-  const uri = disk.diskURI ?? "";
   const modes = ["None", "ReadOnly", "ReadWrite"];
   const kinds = ["Dedicated", "Managed", "Shared"];
   if (disk.cachingMode !== undefined && !modes.includes(disk.cachingMode))
     errors.push(notSupported(`${path}.cachingMode`, disk.cachingMode, modes));
   if (disk.kind === undefined) return errors;
   if (!kinds.includes(disk.kind)) errors.push(notSupported(`${path}.kind`, disk.kind, kinds));
-  if (disk.kind === "Managed" && !uri.startsWith("/subscriptions/"))
-    errors.push(
-      notSupportedText(`${path}.diskURI`, uri, [
-        "/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}",
-      ]),
-    );
-  if (disk.kind !== "Managed" && !uri.startsWith("https://"))
-    errors.push(
-      notSupportedText(`${path}.diskURI`, uri, [
-        "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd",
-      ]),
-    );
+
+  const uri = disk.diskURI ?? "";
+  const { prefix, format } = disk.kind === "Managed" ? AZURE_MANAGED_DISK_URI : AZURE_BLOB_DISK_URI;
+  if (!uri.startsWith(prefix)) errors.push(notSupportedText(`${path}.diskURI`, uri, [format]));
   return errors;
 }
 
-/** Options of flex volumes may not use the namespaces kubernetes.io and k8s.io. */
+/** Whether a key is in the namespace kubernetes.io or k8s.io, or in a subdomain of either. */
+function isReservedFlexOption(key: string): boolean {
+  const [namespace] = key.split("/", 1);
+  return /\.(kubernetes\.io|k8s\.io)$/.test(`.${namespace.toLowerCase()}`);
+}
+
 function validateFlexOptions(options: Readonly<Record<string, string>> | undefined, path: string): FieldError[] {
   return Object.keys(options ?? {})
     .sort()
-    .filter((key) => /\.(kubernetes\.io|k8s\.io)$/.test(`.${(key.split("/", 2)[0]).toLowerCase()}`) && key !== "")
+    .filter(isReservedFlexOption)
     .map((key) => invalid(`${path}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved"));
 }
 
@@ -120,13 +134,10 @@ export const PLAIN_SOURCES = {
   hostPath: (volume, sourcePath) => {
     const source = volume.hostPath;
     if (!source?.path) return [required(`${sourcePath}.path`)];
-    const type = source.type;
-    return [
-      ...validatePathNoBacksteps(source.path, `${sourcePath}.path`),
-      ...(type !== undefined && type !== null && !HOST_PATH_TYPES.includes(type)
-        ? [notSupported(`${sourcePath}.type`, type, HOST_PATH_TYPES)]
-        : []),
-    ];
+    const errors = [...validatePathNoBacksteps(source.path, `${sourcePath}.path`)];
+    const type = source.type ?? "";
+    if (!HOST_PATH_TYPES.includes(type)) errors.push(notSupported(`${sourcePath}.type`, type, HOST_PATH_TYPES));
+    return errors;
   },
   gitRepo: (volume, sourcePath) => [
     ...requireField(volume.gitRepo?.repository, `${sourcePath}.repository`),
@@ -174,20 +185,16 @@ export const PLAIN_SOURCES = {
   cephfs: (volume, sourcePath) => requireField(volume.cephfs?.monitors?.length, `${sourcePath}.monitors`),
   quobyte: (volume, sourcePath) => validateQuobyte(volume.quobyte as QuobyteVolumeSource, sourcePath),
   fc: (volume, sourcePath) => {
-    const { targetWWNs = [], wwids = [], lun } = volume.fc ?? {};
+    const { targetWWNs, wwids, lun } = volume.fc ?? {};
+    const wwnsPath = `${sourcePath}.targetWWNs`;
+    if (!targetWWNs?.length)
+      return requireField(wwids?.length, wwnsPath, "must specify either targetWWNs or wwids, but not both");
+
     const errors: FieldError[] = [];
-    const wwns = targetWWNs ?? [];
-    const ids = wwids ?? [];
-    if (wwns.length === 0 && ids.length === 0)
-      errors.push(required(`${sourcePath}.targetWWNs`, "must specify either targetWWNs or wwids, but not both"));
-    if (wwns.length > 0 && ids.length > 0)
-      errors.push(
-        invalid(`${sourcePath}.targetWWNs`, wwns, "targetWWNs and wwids can not be specified simultaneously"),
-      );
-    if (wwns.length > 0 && lun === undefined)
-      errors.push(required(`${sourcePath}.lun`, "lun is required if targetWWNs is specified"));
-    else if (wwns.length > 0 && lun !== undefined && (lun < 0 || lun > 255))
-      errors.push(invalid(`${sourcePath}.lun`, lun, inclusiveRange(0, 255)));
+    if (wwids?.length)
+      errors.push(invalid(wwnsPath, targetWWNs, "targetWWNs and wwids can not be specified simultaneously"));
+    if (lun === undefined) errors.push(required(`${sourcePath}.lun`, "lun is required if targetWWNs is specified"));
+    else errors.push(...validateLun(lun, `${sourcePath}.lun`));
     return errors;
   },
   flexVolume: (volume, sourcePath) => [

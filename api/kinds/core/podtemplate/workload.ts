@@ -79,18 +79,14 @@ export function validateLongRunningTemplate(
   path: string,
 ): FieldError[] {
   const restart = template?.spec?.restartPolicy ?? "";
-  return [
-    ...(restart === "Always" ? [] : [notSupported(`${path}.spec.restartPolicy`, restart, ["Always"])]),
-    ...(template?.spec?.activeDeadlineSeconds === undefined
-      ? []
-      : [forbidden(`${path}.spec.activeDeadlineSeconds`, `activeDeadlineSeconds in ${kind} is not Supported`)]),
-  ];
+  const errors: FieldError[] = [];
+  if (restart !== "Always") errors.push(notSupported(`${path}.spec.restartPolicy`, restart, ["Always"]));
+  if (template?.spec?.activeDeadlineSeconds !== undefined)
+    errors.push(forbidden(`${path}.spec.activeDeadlineSeconds`, `activeDeadlineSeconds in ${kind} is not Supported`));
+  return errors;
 }
 
-/**
- * Validates the pod template of a Deployment or ReplicaSet. Source: ValidatePodTemplateSpecForReplicaSet, for
- * Deployments and ReplicaSets.
- */
+/** Validates the pod template of a Deployment or ReplicaSet. Source: ValidatePodTemplateSpecForReplicaSet. */
 export function validateReplicaTemplate(
   template: PodTemplateSpec,
   selector: Selector,
@@ -116,11 +112,9 @@ export function validateReplicaCounters(
   readyName: string,
 ): FieldError[] {
   const getCount = (field: ReplicaCounter): number => Number(status[field] ?? 0);
-  const errors = fields.flatMap((field) =>
-    getCount(field) > getCount("replicas")
-      ? [invalid(`status.${field}`, getCount(field), "cannot be greater than status.replicas")]
-      : [],
-  );
+  const errors = fields
+    .filter((field) => getCount(field) > getCount("replicas"))
+    .map((field) => invalid(`status.${field}`, getCount(field), "cannot be greater than status.replicas"));
   if (getCount("availableReplicas") > getCount("readyReplicas"))
     errors.push(
       invalid("status.availableReplicas", getCount("availableReplicas"), `cannot be greater than ${readyName}`),
@@ -135,9 +129,9 @@ export function validateCollisionCount(
 ): FieldError[] {
   const next = status?.collisionCount;
   const before = old?.collisionCount;
-  return before !== undefined && (next === undefined || next < before)
-    ? [invalid("status.collisionCount", next ?? 0, "cannot be decremented")]
-    : [];
+  if (before === undefined) return [];
+  const hasDecreased = next === undefined || next < before;
+  return hasDecreased ? [invalid("status.collisionCount", next ?? 0, "cannot be decremented")] : [];
 }
 
 /**
@@ -151,9 +145,10 @@ export function workloadWarnings(
 ): string[] {
   if (old) return object.metadata.generation === old.metadata.generation ? [] : getTemplateWarnings();
   const messages = isDNS1123Label(object.metadata.name ?? "");
+  if (messages.length === 0) return getTemplateWarnings();
   const nameWarning =
     "metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended";
-  return [...(messages.length > 0 ? [`${nameWarning}: [${messages.join(" ")}]`] : []), ...getTemplateWarnings()];
+  return [`${nameWarning}: [${messages.join(" ")}]`, ...getTemplateWarnings()];
 }
 
 /** Returns the names and images of a template's containers, for the wide table. */

@@ -101,26 +101,23 @@ function validate(object: ReplicationController, release: Release, old?: Replica
 
 const NON_CONVERTIBLE = "non-convertible.kubernetes.io";
 
-/** Rejects changes to fields that a `non-convertible.kubernetes.io` annotation marks. */
+/** Rejects changes to fields that an annotation `non-convertible.kubernetes.io/FIELD` marks. */
 function validateNonConvertible(object: ReplicationController, old: ReplicationController): FieldError[] {
-  return Object.entries(old.metadata.annotations ?? {})
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([key, value]) => {
-      const parts = key.startsWith(NON_CONVERTIBLE) ? key.split("/") : [];
-      if (parts.length !== 2) return [];
-      const [, markedField = ""] = parts;
-      if (!markedField.includes("selector"))
-        return [
-          {
-            ...notFound(markedField, value),
-            message: `${notFound(markedField, value).message}: unknown non-convertible field`,
-          },
-        ];
-      const isUnchanged = internalEqual(STRING_MAP, object.spec?.selector, old.spec?.selector);
-      return isUnchanged
-        ? []
-        : [invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector")];
-    });
+  const errors: FieldError[] = [];
+  const annotations = Object.entries(old.metadata.annotations ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
+  for (const [key, value] of annotations) {
+    const parts = key.split("/");
+    if (!key.startsWith(NON_CONVERTIBLE) || parts.length !== 2) continue;
+
+    const [, markedField] = parts;
+    if (!markedField.includes("selector")) {
+      const error = notFound(markedField, value);
+      errors.push({ ...error, message: `${error.message}: unknown non-convertible field` });
+    } else if (!internalEqual(STRING_MAP, object.spec?.selector, old.spec?.selector)) {
+      errors.push(invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector"));
+    }
+  }
+  return errors;
 }
 
 export const replicationController: Kind<ReplicationController> = {
@@ -130,7 +127,7 @@ export const replicationController: Kind<ReplicationController> = {
   namespaced: true,
   storagePath: "controllers",
   defaults,
-  // upstream's declarative rule for the name does not look at generateName
+  // Upstream's declarative rule for the name ignores generateName, so any prefix is accepted.
   validateName: (name, prefix) => (prefix ? [] : nameIsDNSSubdomain(name, false)),
   ...workloadStrategy({ replicas: 0 }),
   generation: specChanged("ReplicationControllerSpec"),

@@ -40,10 +40,8 @@ function externalIP(object: Service): string {
       return externalIPs.length > 0 ? externalIPs.join(",") : "<none>";
     case "LoadBalancer": {
       const ingress: LoadBalancerIngress[] = object.status?.loadBalancer?.ingress ?? [];
-      const ingressAddresses = [
-        ...new Set(ingress.map((i) => i.ip || i.hostname || "").filter((text) => text !== "")),
-      ].sort();
-      const addresses = [...ingressAddresses, ...externalIPs];
+      const ingressAddresses = ingress.map(({ ip, hostname }) => ip || hostname).filter(Boolean);
+      const addresses = [...new Set(ingressAddresses)].sort().concat(externalIPs);
       return addresses.length > 0 ? addresses.join(",") : "<pending>";
     }
     case "ExternalName":
@@ -53,18 +51,16 @@ function externalIP(object: Service): string {
   }
 }
 
-const formatPorts = (list: readonly ServicePort[]): string =>
-  list
-    .map(
-      (port) =>
-        `${port.port ?? 0}${port.nodePort && port.nodePort > 0 ? `:${port.nodePort}` : ""}/${port.protocol ?? ""}`,
-    )
-    .join(",");
+/** Formats a port as `80/TCP`, or as `80:30080/TCP` if it has a node port. */
+function formatPort({ port, nodePort, protocol }: ServicePort): string {
+  const nodePortSuffix = nodePort && nodePort > 0 ? `:${nodePort}` : "";
+  return `${port ?? 0}${nodePortSuffix}/${protocol ?? ""}`;
+}
 
 export const servicePrinter = objectPrinter<Service>(COLUMNS, (service) => [
   service.spec?.type ?? "",
   service.spec?.clusterIPs?.[0] ?? "<none>",
   externalIP(service),
-  formatPorts(service.spec?.ports ?? []) || "<none>",
+  service.spec?.ports?.map(formatPort).join(",") || "<none>",
   formatLabels(service.spec?.selector),
 ]);

@@ -42,8 +42,7 @@ function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
   );
   for (const endpoint of endpointsOf(object)) {
     const node = endpoint.deprecatedTopology?.[HOSTNAME];
-    if ((endpoint.nodeName ?? null) === null && node !== undefined && storedNodeNames.has(node))
-      endpoint.nodeName = node;
+    if (node !== undefined && storedNodeNames.has(node)) endpoint.nodeName ??= node;
     delete endpoint.deprecatedTopology;
   }
 }
@@ -58,6 +57,7 @@ const changesGeneration = (object: EndpointSlice, old: EndpointSlice): boolean =
 
 function warnings(object: EndpointSlice, old?: EndpointSlice): string[] {
   const result = !old && object.addressType === "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [];
+  // The addresses in slices from the built-in controllers are not checked.
   const manager = object.metadata.labels?.[MANAGED_BY];
   if (manager === "endpointslice-controller.k8s.io" || manager === "endpointslicemirroring-controller.k8s.io")
     return result;
@@ -75,8 +75,7 @@ function formatTruncatedList(items: readonly string[]): string {
   return items.length > 3 ? `${printed} + ${items.length - 3} more...` : printed || "<unset>";
 }
 
-const portText = (port: EndpointPort): string =>
-  (port.port ?? null) !== null ? String(port.port) : (port.name ?? "*");
+const portText = ({ port, name }: EndpointPort): string => String(port ?? name ?? "*");
 
 export const endpointSlice: Kind<EndpointSlice> = {
   ...builtInKind("discovery.k8s.io/v1", "EndpointSlice"),

@@ -31,6 +31,8 @@ const MAX_PORTS = 20000;
 const MAX_ENDPOINTS = 1000;
 const MAX_HINTS = 8;
 
+const isSet = <T>(value: T | null | undefined): value is T => value !== undefined && value !== null;
+
 function validateAddress(addressType: string, address: string, listPath: string, i: number): FieldError[] {
   const path = `${listPath}[${i}]`;
   switch (addressType) {
@@ -89,8 +91,8 @@ function validateEndpoint(endpoint: Endpoint, addressType: string, path: string)
   else if (addresses.length > MAX_ADDRESSES) errors.push(tooMany(`${path}.addresses`, addresses.length, MAX_ADDRESSES));
   for (const [i, address] of addresses.entries())
     errors.push(...validateAddress(addressType, address, `${path}.addresses`, i));
-  if ((endpoint.nodeName ?? null) !== null)
-    errors.push(...validateDNS1123Subdomain(endpoint.nodeName as string, `${path}.nodeName`));
+  if (isSet(endpoint.nodeName)) errors.push(...validateDNS1123Subdomain(endpoint.nodeName, `${path}.nodeName`));
+
   const topology = endpoint.deprecatedTopology ?? {};
   const topologyLabelCount = Object.keys(topology).length;
   if (topologyLabelCount > MAX_TOPOLOGY_LABELS)
@@ -98,8 +100,8 @@ function validateEndpoint(endpoint: Endpoint, addressType: string, path: string)
   errors.push(...validateLabels(topology, `${path}.deprecatedTopology`));
   if (Object.hasOwn(topology, ZONE))
     errors.push(internal(`${path}.deprecatedTopology[${ZONE}]`, "reserved key was not removed in conversion"));
-  if ((endpoint.hostname ?? null) !== null)
-    errors.push(...validateDNS1123Label(endpoint.hostname as string, `${path}.hostname`));
+
+  if (isSet(endpoint.hostname)) errors.push(...validateDNS1123Label(endpoint.hostname, `${path}.hostname`));
   if (endpoint.hints) errors.push(...validateHints(endpoint.hints, `${path}.hints`));
   return errors;
 }
@@ -119,11 +121,11 @@ function validatePorts(ports: readonly EndpointPort[]): FieldError[] {
     if (name) errors.push(...validateDNS1123Label(name, `${path}.name`));
     if (names.has(name)) errors.push(duplicate(`${path}.name`, typed(name)));
     names.add(name);
-    if ((port.protocol ?? null) === null) errors.push(required(`${path}.protocol`));
-    else if (!PROTOCOLS.includes(port.protocol as string))
+
+    if (!isSet(port.protocol)) errors.push(required(`${path}.protocol`));
+    else if (!PROTOCOLS.includes(port.protocol))
       errors.push(notSupported(`${path}.protocol`, port.protocol, PROTOCOLS));
-    if ((port.appProtocol ?? null) !== null)
-      errors.push(...validateQualifiedName(port.appProtocol as string, `${path}.appProtocol`));
+    if (isSet(port.appProtocol)) errors.push(...validateQualifiedName(port.appProtocol, `${path}.appProtocol`));
     return errors;
   });
 }

@@ -66,6 +66,8 @@ const IMMUTABLE_FIELDS = [
   "ReportingInstance",
 ];
 
+const toFieldPath = (goName: string): string => goName.charAt(0).toLowerCase() + goName.slice(1);
+
 function validateUpdate(object: Event, old: Event): FieldError[] {
   const core = eventToCore(object);
   const before = eventToCore(old);
@@ -76,9 +78,7 @@ function validateUpdate(object: Event, old: Event): FieldError[] {
     ...validateLegacyEvent(core, "reportingController"),
     ...validateKubeObjectMetaUpdate(core.metadata, before.metadata),
     ...(semanticEqual(core.series, before.series) ? [] : validateSeries(core)),
-    ...IMMUTABLE_FIELDS.flatMap((name) =>
-      validateImmutableField(newFields[name], oldFields[name], name.charAt(0).toLowerCase() + name.slice(1)),
-    ),
+    ...IMMUTABLE_FIELDS.flatMap((name) => validateImmutableField(newFields[name], oldFields[name], toFieldPath(name))),
   ];
 }
 

@@ -56,6 +56,7 @@ function validateSubject(subject: Subject, path: string): FieldError[] {
     ? SUBJECT_FIELDS[subject.kind as keyof typeof SUBJECT_FIELDS]
     : undefined;
   if (!expectedField) return [notSupported(`${path}.kind`, subject.kind ?? "", Object.keys(SUBJECT_FIELDS).sort())];
+
   const fieldPath = `${path}.${expectedField}`;
   const value = subject[expectedField];
   const errors: FieldError[] = [];
@@ -63,9 +64,11 @@ function validateSubject(subject: Subject, path: string): FieldError[] {
   else if (expectedField === "serviceAccount")
     errors.push(...validateServiceAccount(value as ServiceAccountSubject, fieldPath));
   else if (!value.name) errors.push(required(`${fieldPath}.name`));
-  for (const [kind, field] of Object.entries(SUBJECT_FIELDS))
+
+  for (const [kind, field] of Object.entries(SUBJECT_FIELDS)) {
     if (field !== expectedField && subject[field])
       errors.push(forbidden(`${path}.${field}`, `${field} is forbidden when subject kind is not '${kind}'`));
+  }
   return errors;
 }
 
@@ -75,8 +78,8 @@ function validateNonResourceURL(url: string): string | undefined {
   if (!url.startsWith("/")) return "must start with slash";
   if (url.includes(" ")) return "must not contain white-space";
   if (url.includes("//")) return "must not contain double slash";
-  const wildcards = url.split("*").length - 1;
-  return wildcards > 1 || (wildcards === 1 && !url.endsWith("/*")) ? "wildcard can only do suffix matching" : undefined;
+  const prefix = url.endsWith("/*") ? url.slice(0, -"/*".length) : url;
+  return prefix.includes("*") ? "wildcard can only do suffix matching" : undefined;
 }
 
 function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): FieldError[] {
@@ -94,8 +97,22 @@ function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): Fie
   return errors;
 }
 
+function validateRuleNamespaces(rule: ResourcePolicyRule, path: string): FieldError[] {
+  const namespaces = rule.namespaces ?? [];
+  if (namespaces.length === 0 && rule.clusterScope) return [];
+  if (namespaces.length === 0 || namespaces.includes("*")) {
+    const emptyMessage = "resource rules that are not cluster scoped must supply at least one namespace";
+    return validateWildcardList(namespaces, path, emptyMessage, "namespaces");
+  }
+  return namespaces.flatMap((namespace, i) =>
+    isDNS1123Label(namespace).map((text) =>
+      invalid(`${path}[${i}]`, namespace, `each member of this list must be '*' or a DNS-1123 label; ${text}`),
+    ),
+  );
+}
+
 function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldError[] {
-  const errors = [
+  return [
     ...validateVerbs(rule.verbs, `${path}.verbs`),
     ...validateWildcardList(
       rule.apiGroups,
@@ -109,20 +126,8 @@ function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldErro
       "resource rules must supply at least one resource",
       "resources",
     ),
+    ...validateRuleNamespaces(rule, `${path}.namespaces`),
   ];
-  const namespaces = rule.namespaces ?? [];
-  const fieldPath = `${path}.namespaces`;
-  if (namespaces.length === 0) {
-    if (!rule.clusterScope)
-      errors.push(required(fieldPath, "resource rules that are not cluster scoped must supply at least one namespace"));
-  } else if (namespaces.includes("*")) errors.push(...validateWildcardList(namespaces, fieldPath, "", "namespaces"));
-  else
-    for (const [i, namespace] of namespaces.entries())
-      for (const text of isDNS1123Label(namespace))
-        errors.push(
-          invalid(`${fieldPath}[${i}]`, namespace, `each member of this list must be '*' or a DNS-1123 label; ${text}`),
-        );
-  return errors;
 }
 
 function validateRules(rule: PolicyRulesWithSubjects, path: string): FieldError[] {
@@ -149,6 +154,7 @@ function validateSpec(object: FlowSchema): FieldError[] {
     errors.push(invalid(fieldPath, precedence, `must not be greater than ${MAX_PRECEDENCE}`));
   if (precedence === 1 && object.metadata.name !== "exempt")
     errors.push(invalid(fieldPath, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
+
   if (spec.distinguisherMethod && !DISTINGUISHER_METHODS.includes(spec.distinguisherMethod.type ?? ""))
     errors.push(
       notSupported(
@@ -157,10 +163,12 @@ function validateSpec(object: FlowSchema): FieldError[] {
         DISTINGUISHER_METHODS,
       ),
     );
+
   const level = spec.priorityLevelConfiguration?.name ?? "";
   const levelPath = "spec.priorityLevelConfiguration.name";
   if (level === "") errors.push(required(levelPath, "must reference a priority level"));
   else errors.push(...isDNS1123Subdomain(level).map((text) => invalid(levelPath, level, text)));
+
   for (const [i, rule] of (spec.rules ?? []).entries()) errors.push(...validateRules(rule, `spec.rules[${i}]`));
   return errors;
 }

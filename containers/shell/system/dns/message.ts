@@ -26,6 +26,7 @@ export interface DnsRecord {
 
 export interface LookupAnswer {
   readonly id: number;
+  /** The response code, which is 0 for success. */
   readonly rcode: number;
   readonly isAuthoritative: boolean;
   /** The header flags that are set, by the names that `dig` prints, such as `qr` and `aa`. */
@@ -43,27 +44,31 @@ export class DnsError extends Error {}
 
 const MAX_LABEL_LENGTH = 63;
 const MAX_NAME_LENGTH = 253;
+const MAX_LABEL_COUNT = 128;
+const HEADER_BYTES = 12;
+const CLASS_IN = 1;
+const FLAGS = { qr: 0x8000, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 0x0020, cd: 0x0010 };
+const RCODE_MASK = 0x000f;
+
+/** Encodes a name as labels with a length prefix, followed by a zero byte. */
+function encodeName(name: string): Buffer {
+  const relativeName = name.replace(/\.$/, "");
+  // The root name "." has no labels.
+  const labels = relativeName === "" ? [] : relativeName.split(".").map((label) => Buffer.from(label));
+  const hasInvalidLabel = labels.some((label) => label.length === 0 || label.length > MAX_LABEL_LENGTH);
+  if (name.length > MAX_NAME_LENGTH || hasInvalidLabel) throw new DnsError("not a name");
+  return Buffer.concat([...labels.flatMap((label) => [Buffer.of(label.length), label]), Buffer.of(0)]);
+}
 
 export function encodeQuestion(id: number, name: string, type: RecordType): Uint8Array {
-  // The root name "." has no labels. Empty labels in any other name are kept, and rejected below.
-  const labels = name
-    .replace(/\.$/, "")
-    .split(".")
-    .filter((label, _, all) => all.length > 1 || label !== "");
-  const bytes = labels.map((label) => Buffer.from(label));
-  if (name.length > MAX_NAME_LENGTH || bytes.some((label) => label.length === 0 || label.length > MAX_LABEL_LENGTH))
-    throw new DnsError("not a name");
-  const header = Buffer.alloc(12);
+  const encodedName = encodeName(name);
+  const header = Buffer.alloc(HEADER_BYTES);
   header.writeUInt16BE(id, 0);
   // Set the "recursion desired" flag, and a question count of 1.
-  header[2] = 1;
-  header[5] = 1;
-  return Buffer.concat([
-    header,
-    ...bytes.flatMap((label) => [Buffer.of(label.length), label]),
-    // The name's terminating zero, then the 16-bit type and class (1 is IN).
-    Buffer.of(0, 0, TYPES[type], 0, 1),
-  ]);
+  header.writeUInt16BE(FLAGS.rd, 2);
+  header.writeUInt16BE(1, 4);
+  // The type and the class have 16 bits each.
+  return Buffer.concat([header, encodedName, Buffer.of(0, TYPES[type], 0, CLASS_IN)]);
 }
 
 /** Formats an IPv6 address according to RFC 5952, which URL serialization also follows. */
@@ -95,12 +100,13 @@ class AnswerReader {
     for (let length = this.readUint(1); length > 0; length = this.readUint(1)) {
       if (length < 0xc0) {
         labels.push(this.readBytes(length).toString());
-        if (labels.length > 128) throw new DnsError("a name without end");
+        if (labels.length > MAX_LABEL_COUNT) throw new DnsError("a name without end");
         continue;
       }
       // A byte with its top two bits set starts a 14-bit pointer. It must point backwards.
       const pointerTarget = ((length & 0x3f) << 8) | this.readUint(1);
-      if (pointerTarget >= this.offset - 2) throw new DnsError("a name without end");
+      const pointerOffset = this.offset - 2;
+      if (pointerTarget >= pointerOffset) throw new DnsError("a name without end");
       resumeOffset ??= this.offset;
       this.offset = pointerTarget;
     }
@@ -142,11 +148,10 @@ class AnswerReader {
   }
 }
 
-const FLAGS = { qr: 0x8000, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 0x0020, cd: 0x0010 };
-
 /** Decodes a DNS response. Throws DnsError if it is malformed. */
 export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+  // The header has six 16-bit fields. The last three are the record counts of the sections.
   const [id, bits, questionCount, ...counts] = Array.from({ length: 6 }, () => reader.readUint(2));
   for (let i = 0; i < questionCount; i++) {
     // Skip the question: its name, type and class.
@@ -159,7 +164,7 @@ export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   );
   return {
     id,
-    rcode: bits & 15,
+    rcode: bits & RCODE_MASK,
     isAuthoritative: (bits & FLAGS.aa) !== 0,
     flags: Object.entries(FLAGS).flatMap(([name, bit]) => (bits & bit ? [name] : [])),
     answers,
@@ -174,6 +179,8 @@ export const isIPv4 = (text: string): boolean => /^\d{1,3}(\.\d{1,3}){3}$/.test(
 export function reverseName(address: string): string | undefined {
   if (isIPv4(address)) return `${address.split(".").reverse().join(".")}.in-addr.arpa`;
   if (!/^[\da-f:]+$/i.test(address) || !address.includes(":")) return undefined;
+
+  // Expand the `::` of an IPv6 address to groups of zeros.
   const [head, tail] = address.split("::");
   const groups = (text: string | undefined): string[] => (text ? text.split(":") : []);
   const omittedGroupCount = tail === undefined ? 0 : 8 - groups(head).length - groups(tail).length;

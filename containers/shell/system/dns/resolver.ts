@@ -22,18 +22,13 @@ interface ResolvConfSettings {
   readonly ndots: number;
 }
 
-const readConfigLines = (files: ProcessFiles, path: string): readonly (readonly string[])[] =>
-  unobserved(files, () => files.may(path, "read"))
-    ? Buffer.from(files.read(path))
-        .toString()
-        .split("\n")
-        .map((line) =>
-          line
-            .replace(/[#;].*/, "")
-            .trim()
-            .split(/\s+/),
-        )
-    : [];
+/** Returns the words of each line of a file, without comments. An unreadable file has no lines. */
+function readConfigLines(files: ProcessFiles, path: string): readonly (readonly string[])[] {
+  const isReadable = unobserved(files, () => files.may(path, "read"));
+  if (!isReadable) return [];
+  const lines = Buffer.from(files.read(path)).toString().split("\n");
+  return lines.map((line) => line.replace(/[#;].*/, "")).map((line) => line.trim().split(/\s+/));
+}
 
 /** Parses /etc/hosts. Each entry holds an address, its canonical name, and any aliases. */
 export const readHostsFile = (files: ProcessFiles): readonly (readonly string[])[] =>
@@ -43,12 +38,12 @@ export function resolverConfig(files: ProcessFiles): ResolvConfSettings {
   const lines = readConfigLines(files, "/etc/resolv.conf");
   const lastSetting = (key: string): readonly string[] => lines.findLast(([word]) => word === key)?.slice(1) ?? [];
   const options = lines.filter(([word]) => word === "options").flat();
-  const [, ndots = "1"] = options.map((option) => /^ndots:(\d+)$/.exec(option)).findLast((match) => match) ?? [];
+  const ndotsOption = options.findLast((option) => /^ndots:(\d+)$/.test(option));
   const search = lastSetting("search");
   return {
     servers: lines.filter(([word]) => word === "nameserver").map(([, address]) => address),
     search: search.length > 0 ? search : lastSetting("domain"),
-    ndots: Number(ndots),
+    ndots: ndotsOption ? Number(ndotsOption.slice("ndots:".length)) : 1,
   };
 }
 
@@ -61,16 +56,22 @@ export function searchCandidates(name: string, { search, ndots }: ResolvConfSett
 
 /** How long a resolver waits for an answer, in milliseconds. */
 const TIMEOUT_MS = 5000;
+const DNS_PORT = 53;
+const ANY_PORT = 0;
+const RCODE_NOERROR = 0;
 
 /** Sends a query to a DNS server in a pod. Resolves to undefined if there is no response. */
 async function queryPod(process: Process, server: string, question: Uint8Array): Promise<Uint8Array | undefined> {
   const { network } = process.machine;
   let resolveReply: (answer?: Uint8Array) => void = () => {};
   const reply = new Promise<Uint8Array | undefined>((resolve) => (resolveReply = resolve));
-  const socket = network.bind(0, (message) => resolveReply(message));
+  const socket = network.bind(ANY_PORT, (message) => resolveReply(message));
   const cancelTimeout = process.after(TIMEOUT_MS, () => resolveReply());
-  // If nothing listens on the port, stop waiting at once.
-  process.background(socket.send(question, server, 53).then((isHeard) => isHeard || resolveReply()));
+  const sending = socket.send(question, server, DNS_PORT).then((hasListener) => {
+    // If nothing listens on the port, stop waiting at once.
+    if (!hasListener) resolveReply();
+  });
+  process.background(sending);
   try {
     return await process.until(reply);
   } finally {
@@ -89,11 +90,13 @@ export async function query(
   type: RecordType,
   server = resolverConfig(process.files).servers[0],
 ): Promise<LookupAnswer | undefined> {
-  const answer = await exchange(process, encodeQuestion(randomInt(65_536), name, type), server);
-  process.trace?.onDnsLookup(name, answer?.rcode === 0);
+  const queryId = randomInt(65_536);
+  const answer = await exchange(process, encodeQuestion(queryId, name, type), server);
+  process.trace?.onDnsLookup(name, answer?.rcode === RCODE_NOERROR);
   return answer;
 }
 
+/** Sends a query to `server` if a pod serves that address, and otherwise to the cluster's DNS. */
 async function exchange(
   process: Process,
   question: Uint8Array,
@@ -146,8 +149,9 @@ export async function lookUp(
     return { name: canonicalName, addresses: hostsEntries.map(([address]) => address) };
   }
   if (name === "localhost") return { name, addresses: ["127.0.0.1"] };
-  const { records = [] } =
-    (await searchRecords(process, name, "A")) ?? (await searchRecords(process, name, "AAAA")) ?? {};
+
+  const found = (await searchRecords(process, name, "A")) ?? (await searchRecords(process, name, "AAAA"));
+  const records = found?.records ?? [];
   return { name: records[0]?.name ?? name, addresses: records.map(({ fields }) => fields[0]) };
 }
 

@@ -50,7 +50,9 @@ function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
     if (COMPUTE.includes(name) || isHugePageName(name)) {
       result[name] = amount;
       result[`requests.${name}`] = amount;
-    } else if (isExtendedResource(name) || name.startsWith(DEVICE_CLASS)) result[`requests.${name}`] = amount;
+    } else if (isExtendedResource(name) || name.startsWith(DEVICE_CLASS)) {
+      result[`requests.${name}`] = amount;
+    }
   }
   for (const [name, amount] of sortedAmounts(limits)) if (COMPUTE.includes(name)) result[`limits.${name}`] = amount;
   return result;
@@ -58,12 +60,16 @@ function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
 
 export function podUsage(pod: Pod, now: number): ResourceList {
   if (!isCharged(pod, now)) return { [COUNT]: "1" };
-  return addLists(
-    { [COUNT]: "1" },
-    computeUsage(podRequirements(pod, "requests", true), podRequirements(pod, "limits", true)),
-  );
+  const useStatus = true;
+  const requests = podRequirements(pod, "requests", useStatus);
+  const limits = podRequirements(pod, "limits", useStatus);
+  return addLists({ [COUNT]: "1" }, computeUsage(requests, limits));
 }
 
+/**
+ * Returns an error message if a container omits a mandatory resource. `required` lists the resources that a quota
+ * limits.
+ */
 function describeMissing(required: readonly string[], pod: Pod): string | undefined {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   if (hasPodLevelResources(spec)) return undefined;
@@ -71,14 +77,15 @@ function describeMissing(required: readonly string[], pod: Pod): string | undefi
   const containersByMissingResource = new Map<string, Set<string>>();
   for (const container of [...(spec.containers ?? []), ...(spec.initContainers ?? [])] as Container[]) {
     const specified = computeUsage(container.resources?.requests, container.resources?.limits);
-    for (const name of mandatory)
-      if (specified[name] === undefined)
-        containersByMissingResource.set(
-          name,
-          (containersByMissingResource.get(name) ?? new Set()).add(container.name ?? ""),
-        );
+    for (const name of mandatory) {
+      if (specified[name] !== undefined) continue;
+      const containerNames = containersByMissingResource.get(name) ?? new Set();
+      containerNames.add(container.name ?? "");
+      containersByMissingResource.set(name, containerNames);
+    }
   }
   if (containersByMissingResource.size === 0) return undefined;
+
   const texts = [...containersByMissingResource]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, containers]) => `${name} for: ${[...containers].sort().join(",")}`);
@@ -122,11 +129,12 @@ function inScope(scope: ScopeRequirement, pod: Pod): boolean {
 export const podEvaluator: QuotaEvaluator<Pod> = {
   group: "",
   resource: "pods",
-  handles: ({ operation, subresource, object, old }) =>
-    operation === "CREATE"
-      ? subresource === ""
-      : subresource === "resize" ||
-        (subresource === "" && old !== undefined && isTerminating(old) !== isTerminating(object)),
+  handles({ operation, subresource, object, old }) {
+    if (operation === "CREATE") return subresource === "";
+    if (subresource === "resize") return true;
+    // Any other update matters only if it moves the pod between the scopes Terminating and NotTerminating.
+    return subresource === "" && old !== undefined && isTerminating(old) !== isTerminating(object);
+  },
   matching: (names) =>
     names.filter(
       (name) =>
