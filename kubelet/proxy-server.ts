@@ -46,10 +46,10 @@ const LOOPBACK = "127.0.0.1";
 const TO_BE_DELETED = "ToBeDeletedByClusterAutoscaler";
 
 const NO_SNIFFING = { "x-content-type-options": "nosniff" };
-const JSON_TYPE = { ...NO_SNIFFING, "content-type": "application/json" };
-const TEXT = { ...NO_SNIFFING, "content-type": "text/plain; charset=utf-8" };
-const text = (body: string, status = 200): ProxyResponse => ({ status, headers: TEXT, body });
-const NOT_FOUND = text("404 page not found\n", 404);
+const JSON_HEADERS = { ...NO_SNIFFING, "content-type": "application/json" };
+const TEXT_HEADERS = { ...NO_SNIFFING, "content-type": "text/plain; charset=utf-8" };
+const textResponse = (body: string, status = 200): ProxyResponse => ({ status, headers: TEXT_HEADERS, body });
+const NOT_FOUND = textResponse("404 page not found\n", 404);
 
 /** Serves `/healthz` and `/livez`. kube-proxy itself is always healthy, because Service changes apply immediately. */
 function proxyHealth(node: Node, now: number, path: string): ProxyResponse {
@@ -64,18 +64,18 @@ function proxyHealth(node: Node, now: number, path: string): ProxyResponse {
     healthy: true,
     status: { IPv4: { lastUpdated: time, healthy: true } },
   };
-  return { status: isHealthz && !isEligible ? 503 : 200, headers: JSON_TYPE, body: JSON.stringify(health) };
+  return { status: isHealthz && !isEligible ? 503 : 200, headers: JSON_HEADERS, body: JSON.stringify(health) };
 }
 
 function proxyStatus(path: string): ProxyResponse {
-  if (path === "/proxyMode") return text("iptables");
-  if (path === "/healthz") return text("ok");
-  return path === "/metrics" ? text("mockube has no metrics of kube-proxy\n", 501) : NOT_FOUND;
+  if (path === "/proxyMode") return textResponse("iptables");
+  if (path === "/healthz") return textResponse("ok");
+  return path === "/metrics" ? textResponse("mockube has no metrics of kube-proxy\n", 501) : NOT_FOUND;
 }
 
 /** Serves the health check that tells a load balancer whether a node has endpoints for the Service. */
 function serviceHealth({ metadata: { namespace, name } }: StoredService, localEndpoints: number): ProxyResponse {
-  const headers = { ...JSON_TYPE, "x-load-balancing-endpoint-weight": `${localEndpoints}` };
+  const headers = { ...JSON_HEADERS, "x-load-balancing-endpoint-weight": `${localEndpoints}` };
   const body = JSON.stringify({ service: { namespace, name }, localEndpoints, serviceProxyHealthy: true }, null, "\t");
   return { status: localEndpoints > 0 ? 200 : 503, headers, body };
 }

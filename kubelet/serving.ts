@@ -29,8 +29,8 @@ export interface ServingOptions {
 }
 
 /** The exit code of a shell that does not find the command. */
-const NOT_FOUND = 127;
-const NOT_EXECUTABLE = 126;
+const NOT_FOUND_EXIT_CODE = 127;
+const NOT_EXECUTABLE_EXIT_CODE = 126;
 
 /** Sources of the messages: cri-streaming's portforward, containerd's portForward. */
 const portForwardError = (uid: string, port: number, cause: string): Error =>
@@ -60,8 +60,10 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
   return {
     async logs({ namespace, pod, uid, container }: ContainerKey, options: PodLogOptions): Promise<LogChunks> {
       // Containers start their programs lazily. Start this one now, so that its log includes the startup output.
-      const started = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
-      started?.markLogRead();
+      const runningContainer = options.previous
+        ? undefined
+        : await inside.container(uid, container).catch(() => undefined);
+      runningContainer?.markLogRead();
 
       const currentPod = getPod(namespace, pod);
       const status = currentPod && statusesOf(currentPod).find(({ name }) => name === container);
@@ -84,7 +86,7 @@ export function createServing({ inside, logs, containers, pod: getPod, now }: Se
         if (code === undefined) throw error;
         const id = execID(`${target.uid}/${target.container}`, command, now());
         return failedExecution(
-          code === "ENOENT" ? NOT_FOUND : NOT_EXECUTABLE,
+          code === "ENOENT" ? NOT_FOUND_EXIT_CODE : NOT_EXECUTABLE_EXIT_CODE,
           execErrorMessage(id, command[0] ?? "", code),
         );
       }

@@ -15,34 +15,34 @@ export interface CelType {
   readonly params: readonly CelType[];
 }
 
-const simple = (kind: TypeKind, name: string = kind): CelType => ({ kind, name, params: [] });
+const unparameterizedType = (kind: TypeKind, name: string = kind): CelType => ({ kind, name, params: [] });
 
-export const DYN = simple("dyn");
-export const ERROR = simple("error", "!error!");
-export const BOOL = simple("bool");
-export const INT = simple("int");
-export const STRING = simple("string");
-const ANY = simple("any", "google.protobuf.Any");
+export const DYN = unparameterizedType("dyn");
+export const ERROR = unparameterizedType("error", "!error!");
+export const BOOL = unparameterizedType("bool");
+export const INT = unparameterizedType("int");
+export const STRING = unparameterizedType("string");
+const ANY = unparameterizedType("any", "google.protobuf.Any");
 const PRIMITIVE_TYPES: Readonly<Record<string, CelType>> = {
   any: ANY,
   bool: BOOL,
-  bytes: simple("bytes"),
-  double: simple("double"),
-  duration: simple("duration", "google.protobuf.Duration"),
+  bytes: unparameterizedType("bytes"),
+  double: unparameterizedType("double"),
+  duration: unparameterizedType("duration", "google.protobuf.Duration"),
   dyn: DYN,
   int: INT,
-  null: simple("null", "null_type"),
+  null: unparameterizedType("null", "null_type"),
   string: STRING,
-  timestamp: simple("timestamp", "google.protobuf.Timestamp"),
-  uint: simple("uint"),
+  timestamp: unparameterizedType("timestamp", "google.protobuf.Timestamp"),
+  uint: unparameterizedType("uint"),
 };
 
 export const listType = (element: CelType): CelType => ({ kind: "list", name: "list", params: [element] });
 export const mapType = (key: CelType, value: CelType): CelType => ({ kind: "map", name: "map", params: [key, value] });
 export const typeType = (inner: CelType): CelType => ({ kind: "type", name: "type", params: [inner] });
 export const optionalType = (inner: CelType): CelType => ({ kind: "opaque", name: "optional_type", params: [inner] });
-export const structType = (name: string): CelType => simple("struct", name);
-export const paramType = (name: string): CelType => simple("param", name);
+export const structType = (name: string): CelType => unparameterizedType("struct", name);
+export const paramType = (name: string): CelType => unparameterizedType("param", name);
 /** Returns the primitive type with this name, or else a message type. */
 export const simpleType = (word: string): CelType => PRIMITIVE_TYPES[word] ?? structType(word);
 

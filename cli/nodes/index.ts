@@ -129,7 +129,7 @@ function printCountChanges(initialCounts: string, describeCounts: () => string):
 }
 
 async function nodes(flags: NodesFlags): Promise<void> {
-  const started = performance.now();
+  const startedAt = performance.now();
   const signalled = untilSignal();
   const pools = await resolvePools(flags);
   const target = await connectTo(flags.kubeconfig, flags.context);
@@ -162,7 +162,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   const describeCounts = (): string =>
     `${joined.count().own} of ${joined.count().all} simulated nodes run in this process`;
   const counts = describeCounts();
-  progress.done(`${counts} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
+  progress.done(`${counts} (${((performance.now() - startedAt) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));
   releaseMemoryWhenIdle();
 

@@ -100,7 +100,7 @@ export const customResourceDefinitionController: Controller = {
       else conflictingCrds.delete(name);
     };
 
-    const stop = crds.handle({
+    const unsubscribe = crds.handle({
       add(crd) {
         trackConflict(crd);
         enqueue(crd);
@@ -118,6 +118,6 @@ export const customResourceDefinitionController: Controller = {
         enqueueConflicting(crd);
       },
     });
-    return stoppable(stop, cleanup.stop, queue.stop);
+    return stoppable(unsubscribe, cleanup.stop, queue.stop);
   },
 };

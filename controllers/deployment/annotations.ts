@@ -54,7 +54,7 @@ export function getIntAnnotation(set: ReplicaSet, name: string): number | undefi
 }
 
 /** Adds the desired-replicas and max-replicas annotations. Returns undefined if they are unchanged. */
-export function withReplicas(
+export function withReplicaAnnotations(
   annotations: DeploymentAnnotations | undefined,
   desired: number,
   max: number,
@@ -81,15 +81,15 @@ export function newSetAnnotations(
     changed = true;
   }
 
-  const text = current?.[REVISION];
-  const currentRevision = text ? parseInt64(text) : 0;
+  const revisionText = current?.[REVISION];
+  const currentRevision = revisionText ? parseInt64(revisionText) : 0;
   if (currentRevision === undefined) return undefined;
   if (currentRevision < newRevision) {
     next[REVISION] = String(newRevision);
     changed = true;
     // The ReplicaSet is being reused, so its previous revision goes into its history.
-    if (text !== undefined) {
-      const history = appendRevision(current?.[REVISION_HISTORY] ?? "", text);
+    if (revisionText !== undefined) {
+      const history = appendRevision(current?.[REVISION_HISTORY] ?? "", revisionText);
       if (history !== undefined) next[REVISION_HISTORY] = history;
     }
   }

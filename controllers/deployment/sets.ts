@@ -11,7 +11,7 @@ import type { EventRecorder } from "../../client/component/types.js";
 import { controllerRef } from "../../client/helpers/pod-template.js";
 import { computeHash } from "../runtime/hash.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { newSetAnnotations, nextRevision, withReplicas } from "./annotations.js";
+import { newSetAnnotations, nextRevision, withReplicaAnnotations } from "./annotations.js";
 import { HASH_LABEL, type ScaleStep } from "./plan.js";
 import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./replica-counts.js";
 
@@ -45,7 +45,10 @@ export function newReplicaSet(deployment: Deployment, oldSets: readonly ReplicaS
       name: replicaSetName(deployment.metadata.name ?? "", hash),
       namespace: deployment.metadata.namespace,
       labels,
-      annotations: { ...annotations, ...withReplicas(currentAnnotations, desired, desired + maxSurge(deployment)) },
+      annotations: {
+        ...annotations,
+        ...withReplicaAnnotations(currentAnnotations, desired, desired + maxSurge(deployment)),
+      },
       ownerReferences: [controllerRef(deployment, DEPLOYMENT)],
     },
     spec: {
@@ -99,7 +102,7 @@ export async function scaleSet(
   const from = sizeOf(set);
   if (!force && from === to) return undefined;
   const desired = desiredReplicas(deployment);
-  const replicaAnnotations = withReplicas(set.metadata.annotations, desired, desired + maxSurge(deployment));
+  const replicaAnnotations = withReplicaAnnotations(set.metadata.annotations, desired, desired + maxSurge(deployment));
   if (from === to && !replicaAnnotations) return undefined;
 
   const scaled = await modifyIfSameUid(client, set, (current) => ({

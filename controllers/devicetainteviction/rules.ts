@@ -48,7 +48,7 @@ export function trackTaintRules(
   const claims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
   /** The number of pods that each rule has evicted. */
-  const evictionsByUid = new Map<string | undefined, number>();
+  const evictionsByRuleUid = new Map<string | undefined, number>();
 
   /** Whether this rule alone would evict the pod, ignoring the taints in ResourceSlices. */
   function evicts(rule: DeviceTaintRule, pod: Pod): boolean {
@@ -74,7 +74,7 @@ export function trackTaintRules(
         .map(({ metadata }) => metadata.namespace ?? ""),
       publishedDevices: published.filter((device) => ruleSelects(rule, device)).length,
       allocatedDevices: allocated.filter((device) => ruleSelects(rule, device)).length,
-      evictedPods: evictionsByUid.get(rule.metadata.uid) ?? 0,
+      evictedPods: evictionsByRuleUid.get(rule.metadata.uid) ?? 0,
     };
   }
 
@@ -121,7 +121,7 @@ export function trackTaintRules(
       if (rule.metadata.generation !== old.metadata.generation) enqueue(rule);
     },
     delete({ metadata }) {
-      evictionsByUid.delete(metadata.uid);
+      evictionsByRuleUid.delete(metadata.uid);
       onChange();
     },
   });
@@ -131,7 +131,7 @@ export function trackTaintRules(
     findEvictingRules: (pod) => rules.list().filter((rule) => evicts(rule, pod)),
     countEviction(evictingRules) {
       for (const { metadata } of evictingRules)
-        evictionsByUid.set(metadata.uid, (evictionsByUid.get(metadata.uid) ?? 0) + 1);
+        evictionsByRuleUid.set(metadata.uid, (evictionsByRuleUid.get(metadata.uid) ?? 0) + 1);
     },
     scheduleStatusUpdate() {
       for (const { metadata, spec } of rules.list()) {

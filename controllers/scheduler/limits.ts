@@ -162,7 +162,8 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, listers: VolumeLis
 
   const attachments = listers.attachments(node.name);
   // Skip the exact count if even an overestimate of the node's volumes is within the lowest limit.
-  if (node.volumes + attachments.length + neededVolumes.size <= Math.min(...limits.values())) return false;
+  if (node.volumeCountUpperBound + attachments.length + neededVolumes.size <= Math.min(...limits.values()))
+    return false;
 
   const attached: CountedVolumes = new Map();
   for (const other of node.pods.values()) addPodVolumes(other.pod, csiNode, listers, attached);

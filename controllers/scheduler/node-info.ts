@@ -25,7 +25,7 @@ export interface PodInfo {
   readonly priority: number;
   readonly requests: SchedulerResources;
   /** Like `requests`, but with default amounts for unset CPU and memory requests. */
-  readonly nonZero: SchedulerResources;
+  readonly nonZeroRequests: SchedulerResources;
   readonly ports: readonly HostPort[];
   /** The required terms of pod affinity and anti-affinity. Preferred terms are not included. */
   readonly affinity: readonly PodAffinityTerm[];
@@ -87,7 +87,7 @@ export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInf
     key,
     priority: pod.spec.priority ?? 0,
     requests: similar?.requests ?? internRequests(podRequests(pod)),
-    nonZero: similar?.nonZero ?? internRequests(podRequests(pod, true)),
+    nonZeroRequests: similar?.nonZeroRequests ?? internRequests(podRequests(pod, true)),
     ports: orSharedEmpty(hostPorts(pod)),
     affinity: orSharedEmpty(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     antiAffinity: orSharedEmpty(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
@@ -103,7 +103,7 @@ export class NodeInfo {
   readonly nonZero = noResources();
   readonly ports: HostPort[] = [];
   /** An upper bound on the number of volumes that the node's pods attach. */
-  volumes = 0;
+  volumeCountUpperBound = 0;
   allocatable: SchedulerResources = noResources();
   maxPods = 0;
   /** Undefined if pods are assigned to this name but no such Node exists. */
@@ -143,10 +143,11 @@ export class NodeInfo {
   }
 
   /** Adds a pod to the node's totals (`sign` 1) or removes it (`sign` -1). */
-  count(info: PodInfo, sign: 1 | -1): void {
+  adjustTotals(info: PodInfo, sign: 1 | -1): void {
     addTo(this.requested, info.requests, sign);
-    addTo(this.nonZero, info.nonZero, sign);
-    for (const volume of info.pod.spec.volumes ?? []) if (mayNeedAttaching(info.pod, volume)) this.volumes += sign;
+    addTo(this.nonZero, info.nonZeroRequests, sign);
+    for (const volume of info.pod.spec.volumes ?? [])
+      if (mayNeedAttaching(info.pod, volume)) this.volumeCountUpperBound += sign;
     if (sign === 1) {
       this.pods.set(info.key, info);
       for (const port of info.ports) this.ports.push(port);
@@ -218,7 +219,7 @@ export class ClusterInfo {
   }
 
   private adjustCounts(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
-    node.count(info, sign);
+    node.adjustTotals(info, sign);
     this.adjustOwnerCount(info, node, sign);
     this.matching.onPodChange(info, node, sign);
     this.preferences.onPodChange(info, node, sign);

@@ -14,7 +14,7 @@ interface QueuedPod {
 }
 
 /** A pod that fits on no node, and the plugins that rejected it. */
-interface Parked {
+interface ParkedPod {
   readonly info: PodInfo;
   readonly plugins: ReadonlySet<SchedulerPlugin>;
   readonly since: number;
@@ -24,18 +24,18 @@ interface Parked {
  * The initial backoff after an error. A pod that is merely unschedulable gets no backoff. Upstream does the same when
  * its active queue is empty (SchedulerPopFromBackoffQ).
  */
-const BACKOFF_MS = 1_000;
-const BACKOFF_MAX_MS = 10_000;
+const INITIAL_BACKOFF_MS = 1_000;
+const MAX_BACKOFF_MS = 10_000;
 
 export class SchedulingQueue {
   private readonly active = new Map<string, QueuedPod>();
   /** The active pods, sorted lazily. Entries that are no longer in `active` are skipped when popped. */
   private sorted: QueuedPod[] = [];
   private needsSort = false;
-  private readonly parked = new Map<string, Parked>();
+  private readonly parked = new Map<string, ParkedPod>();
   private readonly backoffTimers = new Map<string, Timer>();
   private readonly errorCounts = new Map<string, number>();
-  private order = 0;
+  private nextOrder = 0;
 
   constructor(
     private readonly clock: Clock,
@@ -51,7 +51,7 @@ export class SchedulingQueue {
     if (this.active.has(key)) return;
     const priority = this.priorityOf(key);
     if (priority === undefined) return;
-    const entry = { key, priority, order: this.order++ };
+    const entry = { key, priority, order: this.nextOrder++ };
     this.active.set(key, entry);
     this.sorted.push(entry);
     this.needsSort = true;
@@ -83,7 +83,7 @@ export class SchedulingQueue {
   }
 
   /** Whether the pod is in backoff. */
-  isDelayed(key: string): boolean {
+  isInBackoff(key: string): boolean {
     return this.backoffTimers.has(key);
   }
 
@@ -102,7 +102,10 @@ export class SchedulingQueue {
       this.backoffTimers.delete(key);
       this.add(key);
     };
-    this.backoffTimers.set(key, this.clock.setTimeout(requeue, Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** errors)));
+    this.backoffTimers.set(
+      key,
+      this.clock.setTimeout(requeue, Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** errors)),
+    );
   }
 
   /** Activates the unschedulable pods that a change may help. */

@@ -237,7 +237,7 @@ export class Scheduler implements RunningController {
     this.binding.onClaimChange(keyOf(claim));
     for (const pod of podsUsingClaim(this.cache.pods, keyOf(claim))) {
       // A failed binding also updates the claim. That update must not cut the pod's backoff short.
-      if (this.queue.isDelayed(keyOf(pod))) continue;
+      if (this.queue.isInBackoff(keyOf(pod))) continue;
       if (this.queue.has(keyOf(pod))) this.queue.add(keyOf(pod));
       else this.onPodChange(pod);
     }
@@ -305,7 +305,7 @@ export class Scheduler implements RunningController {
     if (this.evictions.deferRetry(key)) return;
 
     const info = podInfo(pod);
-    const plan = this.plan(info);
+    const plan = this.runSchedulingCycle(info);
     if (!plan) return;
     this.nextStart = plan.next;
     if ("message" in plan) {
@@ -320,7 +320,7 @@ export class Scheduler implements RunningController {
    * Runs a scheduling cycle. Returns undefined if device allocation fails with an error; the pod is then retried with
    * backoff.
    */
-  private plan(info: PodInfo): ReturnType<typeof planPod> | undefined {
+  private runSchedulingCycle(info: PodInfo): ReturnType<typeof planPod> | undefined {
     try {
       return planPod(info, this.cache.context, this.nextStart);
     } catch (error) {

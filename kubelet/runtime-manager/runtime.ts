@@ -180,7 +180,7 @@ export const newContainer = (pod: Pod, spec: ContainerSpec, role: ContainerRunti
 export function newRuntime(pod: Pod, now: number): PodRuntime {
   const createContainers = (role: ContainerRuntime["role"], specs: readonly ContainerSpec[] = []): ContainerRuntime[] =>
     specs.map((spec) => newContainer(pod, spec, role));
-  const inits: ContainerSpec[] = pod.spec?.initContainers ?? [];
+  const initContainers: ContainerSpec[] = pod.spec?.initContainers ?? [];
   return {
     uid: pod.metadata.uid ?? "",
     namespace: pod.metadata.namespace ?? "",
@@ -188,7 +188,7 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     node: pod.spec?.nodeName ?? "",
     mounted: false,
     // Use concat to save memory. Building the array with a spread would allocate room for sixteen extra elements.
-    containers: inits
+    containers: initContainers
       .map((container) => newContainer(pod, container, isSidecar(container) ? "sidecar" : "init"))
       .concat(createContainers("main", pod.spec?.containers)),
     ephemeral: createContainers("ephemeral", pod.spec?.ephemeralContainers),
@@ -242,13 +242,13 @@ export function stopContainer(
 ): void {
   if (container.state.kind !== "running") return;
   const terminationMessage = container.program?.end(exitCode);
-  const text = message ?? terminationMessage;
+  const exitMessage = message ?? terminationMessage;
   delete container.program;
   container.state = {
     kind: "terminated",
     exitCode,
     reason: reason ?? (exitCode === 0 ? "Completed" : "Error"),
-    ...(text === undefined ? {} : { message: text }),
+    ...(exitMessage === undefined ? {} : { message: exitMessage }),
     startedAt: container.state.startedAt,
     finishedAt: at,
     containerID: container.id ?? "",

@@ -17,30 +17,32 @@ interface KubeletResponse {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-const TEXT = "text/plain; charset=utf-8";
+const TEXT_TYPE = "text/plain; charset=utf-8";
 const JSON_TYPE = "application/json";
-const METRICS = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
+const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
-const text = (body: string, status = 200): KubeletResponse => ({ status, type: TEXT, body });
+const text = (body: string, status = 200): KubeletResponse => ({ status, type: TEXT_TYPE, body });
 const json = (body: string): KubeletResponse => ({ type: JSON_TYPE, body });
-const metrics = (body: string): KubeletResponse => ({ type: METRICS, body });
+const metrics = (body: string): KubeletResponse => ({ type: METRICS_TYPE, body });
 const NOT_FOUND = text("404 page not found\n", 404);
 
-const CHECKS = ["ping", "log", "syncloop"];
+const HEALTH_CHECKS = ["ping", "log", "syncloop"];
 
 /** Source: apiserver pkg/server/healthz. */
-function health(check: string | undefined, isVerbose: boolean): KubeletResponse {
-  if (check !== undefined) return CHECKS.includes(check) ? text("ok") : NOT_FOUND;
+function healthResponse(check: string | undefined, isVerbose: boolean): KubeletResponse {
+  if (check !== undefined) return HEALTH_CHECKS.includes(check) ? text("ok") : NOT_FOUND;
   if (!isVerbose) return text("ok");
-  const results = CHECKS.map((name) => `[+]${name} ok\n`).join("");
+  const results = HEALTH_CHECKS.map((name) => `[+]${name} ok\n`).join("");
   return text(`${results}healthz check passed\n`);
 }
 
 function logs(host: KubeletHost, path: string): KubeletResponse {
   const found = findLog(host, path);
   if (!found) return NOT_FOUND;
-  if ("redirect" in found) return { status: 301, type: TEXT, body: "", headers: { location: found.redirect } };
-  return "page" in found ? { type: "text/html; charset=utf-8", body: found.page } : { type: TEXT, body: found.file };
+  if ("redirect" in found) return { status: 301, type: TEXT_TYPE, body: "", headers: { location: found.redirect } };
+  return "page" in found
+    ? { type: "text/html; charset=utf-8", body: found.page }
+    : { type: TEXT_TYPE, body: found.file };
 }
 
 /** `rest` holds the path segments after the first one, which selects the handler. */
@@ -53,7 +55,7 @@ type KubeletHandler = (
 
 const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   healthz: (_, [check, ...extraParts], query) =>
-    extraParts.length > 0 ? NOT_FOUND : health(check || undefined, query.has("verbose")),
+    extraParts.length > 0 ? NOT_FOUND : healthResponse(check || undefined, query.has("verbose")),
   pods: ({ pods }, rest) => (rest.length > 0 ? NOT_FOUND : json(encodePods(pods))),
   runningpods: ({ pods }) => json(encodeRunningPods(pods)),
   stats(host, [endpoint]) {
@@ -71,7 +73,7 @@ const ROUTES: Readonly<Record<string, KubeletHandler>> = {
   },
   async containerLogs(host, [namespace = "", pod = "", container = "", ...extraParts], query) {
     if (!container || extraParts.length > 0) return text("404: Page Not Found", 404);
-    return { type: TEXT, body: await containerLog(host, namespace, pod, container, query) };
+    return { type: TEXT_TYPE, body: await containerLog(host, namespace, pod, container, query) };
   },
 };
 

@@ -10,7 +10,7 @@ import type { KubeletHost } from "./host.js";
 import { buildSummary, type Summary } from "./summary.js";
 import type { VolumeStats } from "./volumes.js";
 
-const NANO = 1e9;
+const NANOSECONDS_PER_SECOND = 1e9;
 const secondsOf = (time: string): number => Date.parse(time) / 1000;
 
 const gauge = (name: string, help: string, samples: MetricFamily["samples"]): MetricFamily => ({
@@ -45,7 +45,11 @@ export function resourceMetrics(host: KubeletHost): string {
     counter(
       `${scope}_cpu_usage_seconds_total`,
       `[STABLE] Cumulative cpu time consumed by the ${scope} in core-seconds`,
-      samples.map(({ labels, used }) => ({ labels, value: used.cpu.usageCoreNanoSeconds / NANO, time })),
+      samples.map(({ labels, used }) => ({
+        labels,
+        value: used.cpu.usageCoreNanoSeconds / NANOSECONDS_PER_SECOND,
+        time,
+      })),
     ),
     gauge(
       `${scope}_memory_working_set_bytes`,
@@ -113,7 +117,7 @@ function cadvisorContainerMetrics(host: KubeletHost): MetricFamily[] {
       "Cumulative cpu time consumed in seconds.",
       containers.map(({ labels, used }) => ({
         labels: { ...labels, cpu: "total" },
-        value: used.cpu.usageCoreNanoSeconds / NANO,
+        value: used.cpu.usageCoreNanoSeconds / NANOSECONDS_PER_SECOND,
         time,
       })),
     ),
@@ -170,7 +174,7 @@ export function cadvisorMetrics(host: KubeletHost): string {
 /** Serves `/metrics`. */
 export function kubeletMetrics(host: KubeletHost): string {
   const { pods } = buildSummary(host);
-  const running = pods.reduce((sum, { containers }) => sum + containers.length, 0);
+  const runningContainerCount = pods.reduce((sum, { containers }) => sum + containers.length, 0);
   // Deduplicate, because several pods can share a volume.
   const volumes = new Map(
     pods.flatMap(({ volume = [] }) => volume.map((stats) => [`${stats.pvcRef.namespace}/${stats.pvcRef.name}`, stats])),
@@ -189,7 +193,7 @@ export function kubeletMetrics(host: KubeletHost): string {
       { labels: { node: host.node.metadata.name ?? "" }, value: 1 },
     ]),
     gauge("kubelet_running_containers", "[ALPHA] Number of containers currently running", [
-      { labels: { container_state: "running" }, value: running },
+      { labels: { container_state: "running" }, value: runningContainerCount },
     ]),
     gauge("kubelet_running_pods", "[ALPHA] Number of pods that have a running pod sandbox", [{ value: pods.length }]),
     counter(

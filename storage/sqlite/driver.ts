@@ -45,9 +45,9 @@ export interface DriverCandidate {
  * not run there, so libsql is used.
  */
 export const candidates: readonly DriverCandidate[] = [
-  { name: "better-sqlite3", load: betterSqlite3 },
-  { name: "node:sqlite", load: nodeSqlite },
-  { name: "libsql", load: libsql },
+  { name: "better-sqlite3", load: loadBetterSqlite3 },
+  { name: "node:sqlite", load: loadNodeSqlite },
+  { name: "libsql", load: loadLibsql },
 ];
 
 /** The first driver that works. Throws StorageError: no-sqlite. */
@@ -79,7 +79,7 @@ export function driver(): SqliteDriver {
   return chosen;
 }
 
-function betterSqlite3(): SqliteDriver["open"] {
+function loadBetterSqlite3(): SqliteDriver["open"] {
   const require = createRequire(import.meta.url);
   // Check the version first: on older Node versions, better-sqlite3 13 crashes the process instead of throwing.
   const isOldNode = Number(process.versions.napi) < 10;
@@ -89,7 +89,7 @@ function betterSqlite3(): SqliteDriver["open"] {
   return (file, { readOnly = false } = {}) => new DatabaseClass(file, { timeout: 0, readonly: readOnly });
 }
 
-function libsql(): SqliteDriver["open"] {
+function loadLibsql(): SqliteDriver["open"] {
   const DatabaseClass = createRequire(import.meta.url)("libsql") as Libsql;
   return (file, options) =>
     options?.readOnly ? openLibsqlReadOnly(DatabaseClass, file) : openLibsql(DatabaseClass, file);
@@ -99,7 +99,7 @@ function libsql(): SqliteDriver["open"] {
  * Loads node:sqlite without Node's warning that it is experimental, because the command prints its own notice about the
  * driver.
  */
-function nodeSqlite(): SqliteDriver["open"] {
+function loadNodeSqlite(): SqliteDriver["open"] {
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {

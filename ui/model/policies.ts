@@ -45,7 +45,7 @@ function groupPodsByNamespace(snapshot: ClusterSnapshot): PodsByNamespace {
  * Returns a function that tests whether a NetworkPolicy peer selects a namespace. A peer without a namespace selector
  * selects only the policy's own namespace.
  */
-export const peerNamespaces =
+export const createPeerNamespaceMatcher =
   (snapshot: ClusterSnapshot, policyNamespace: string, selector: LabelSelector | undefined) =>
   (namespace: string): boolean => {
     if (!selector) return namespace === policyNamespace;
@@ -61,7 +61,7 @@ function resolvePeer(
   { podSelector = {}, namespaceSelector, ipBlock }: ReachPeer,
 ): ReadonlyMap<string, string | undefined> {
   if (ipBlock) return new Map([[ipBlock.cidr, undefined]]);
-  const matchesNamespace = peerNamespaces(snapshot, policyNamespace, namespaceSelector);
+  const matchesNamespace = createPeerNamespaceMatcher(snapshot, policyNamespace, namespaceSelector);
   const sources = new Map<string, string>();
   for (const [namespace, namespacePods] of pods) {
     if (!matchesNamespace(namespace)) continue;

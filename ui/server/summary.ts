@@ -103,12 +103,12 @@ const replicaCounts = ({ spec, status }: ConventionalObject) => ({
 });
 
 function summarizeEndpoints(slice: EndpointSlice): ObjectSummary {
-  const answers = slice.endpoints ?? [];
+  const endpoints = slice.endpoints ?? [];
   return {
     ...summarizeMetadata(slice),
     kind: "EndpointSlice",
     service: slice.metadata.labels?.["kubernetes.io/service-name"] ?? "",
-    answers: answers.map(({ addresses, hostname, conditions, targetRef }) => ({
+    answers: endpoints.map(({ addresses, hostname, conditions, targetRef }) => ({
       address: addresses?.[0] ?? "",
       hostname: hostname || undefined,
       ...(targetRef?.kind === "Pod" ? { pod: targetRef.name } : {}),
@@ -178,7 +178,8 @@ function summarizeEvent(event: Event): ObjectSummary {
   };
 }
 
-const portText = ({ port, protocol }: { port: number; protocol?: string }): string => `${port}/${protocol ?? "TCP"}`;
+const formatServicePort = ({ port, protocol }: { port: number; protocol?: string }): string =>
+  `${port}/${protocol ?? "TCP"}`;
 
 function summarizeService(service: Service): ObjectSummary {
   const { clusterIP, type = "ClusterIP", ports = [], selector } = service.spec ?? {};
@@ -188,7 +189,7 @@ function summarizeService(service: Service): ObjectSummary {
     kind: "Service",
     ip,
     type,
-    ports: ports.map(portText),
+    ports: ports.map(formatServicePort),
     dnsName: `${service.metadata.name}.${service.metadata.namespace}.svc.${DEFAULT_COREFILE.domain}`,
     ...(selector ? { selector } : {}),
   };

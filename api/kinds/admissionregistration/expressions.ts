@@ -142,7 +142,7 @@ export class Round {
   constructor(
     private readonly scope: ExpressionScope,
     variables: ReadonlyMap<string, PolicyExpression>,
-    public remaining: number,
+    public remainingBudget: number,
   ) {
     if (variables.size === 0) return;
     this.#composited = new CompositedVariables(variables, scope);
@@ -153,12 +153,12 @@ export class Round {
   evaluate({ text, program }: PolicyExpression): Evaluated {
     if ("error" in program) return { error: `compilation error: ${program.error}` };
     const result = program.run(this.scope);
-    this.remaining -= result.cost;
+    this.remainingBudget -= result.cost;
     if (this.#composited) {
-      this.remaining -= this.#composited.unchargedCost;
+      this.remainingBudget -= this.#composited.unchargedCost;
       this.#composited.unchargedCost = 0;
     }
-    if (this.remaining < 0) throw new OutOfBudget();
+    if (this.remainingBudget < 0) throw new OutOfBudget();
     return "error" in result ? { error: `expression '${text}' resulted in error: ${result.error}` } : result;
   }
 }

@@ -77,16 +77,16 @@ interface SessionDivergence {
   readonly staleValues: Set<string>;
 }
 
-function trackSearchPath(divergence: SessionDivergence, statement: string): void {
-  const schema = SETS_SEARCH_PATH.exec(statement)?.[1];
+function trackSearchPath(divergence: SessionDivergence, statementOutline: string): void {
+  const schema = SETS_SEARCH_PATH.exec(statementOutline)?.[1];
   if (schema !== undefined) divergence.isInOtherSchema = schema !== "public" && schema !== "default";
-  if (/^reset (?:search_path|all)$/.test(statement)) divergence.isInOtherSchema = false;
+  if (/^reset (?:search_path|all)$/.test(statementOutline)) divergence.isInOtherSchema = false;
 }
 
 /** Returns the user variables that a statement sets, and `last_insert_id` if it inserts rows. */
-function sessionValuesAssignedBy(statement: string): string[] {
-  const assignedValues = [...statement.matchAll(ASSIGNS_VARIABLE)].map(([, variable]) => variable);
-  if (/^(?:insert|replace) /.test(statement)) assignedValues.push("last_insert_id");
+function sessionValuesAssignedBy(statementOutline: string): string[] {
+  const assignedValues = [...statementOutline.matchAll(ASSIGNS_VARIABLE)].map(([, variable]) => variable);
+  if (/^(?:insert|replace) /.test(statementOutline)) assignedValues.push("last_insert_id");
   return assignedValues;
 }
 
@@ -114,20 +114,20 @@ export class SqlInitialization {
   /** Runs a statement with `run`, or skips it. */
   async execute(session: SqlSession, sql: string, run: () => Promise<SqlReply>): Promise<SqlReply> {
     const { isPostgres } = session.server.dialect;
-    const statement = outline(sql, isPostgres);
+    const statementOutline = outline(sql, isPostgres);
     const divergence = this.divergenceOf(session);
-    trackSearchPath(divergence, statement);
-    const assignedValues = sessionValuesAssignedBy(statement);
+    trackSearchPath(divergence, statementOutline);
+    const assignedValues = sessionValuesAssignedBy(statementOutline);
 
     try {
-      this.assertUnaffected(session, statement, sql);
+      this.assertUnaffected(session, statementOutline, sql);
       const reply = await run();
       for (const name of assignedValues) divergence.staleValues.delete(name);
       return reply;
     } catch (error) {
       if (!this.shouldSkip(error)) throw error;
       for (const name of assignedValues) divergence.staleValues.add(name);
-      this.recordSkip(session, statement);
+      this.recordSkip(session, statementOutline);
       return { notice: `mockube skipped a statement: ${error.describe(isPostgres).message}` };
     }
   }
@@ -141,42 +141,42 @@ export class SqlInitialization {
   }
 
   /** Throws if an earlier skip would make the statement write to the wrong table, or write a wrong value. */
-  private assertUnaffected(session: SqlSession, statement: string, sql: string): void {
+  private assertUnaffected(session: SqlSession, statementOutline: string, sql: string): void {
     const { isInOtherSchema, openConditions, staleValues } = this.divergenceOf(session);
     if (openConditions > 0) fail("other", "it depends on a skipped \\if");
-    const usedValues = statement.replace(ASSIGNS_VARIABLE, "").match(USES_SESSION_VALUE);
+    const usedValues = statementOutline.replace(ASSIGNS_VARIABLE, "").match(USES_SESSION_VALUE);
     if (usedValues?.some((name) => staleValues.has(name))) fail("other", "it needs a value from a skipped statement");
 
-    const table = (CHANGES_ROWS.exec(statement) ?? DEFINES_TABLE.exec(statement))?.[1];
+    const table = (CHANGES_ROWS.exec(statementOutline) ?? DEFINES_TABLE.exec(statementOutline))?.[1];
     if (!table) return;
     if (isInOtherSchema && !table.includes(".")) fail("other", `the search_path for ${table} was not set`);
     if (this.replacedTables.has(qualifyTable(session, table))) fail("other", `the definition of ${table} was skipped`);
-    if (!CHANGES_ROWS.test(statement)) return;
+    if (!CHANGES_ROWS.test(statementOutline)) return;
 
     const staleDefaults = this.staleDefaults.get(qualifyTable(session, table));
     if (staleDefaults && mayUseDefaults(sql, session.server.dialect.isPostgres, staleDefaults))
       fail("other", `a default of ${table} was skipped`);
   }
 
-  private recordSkip(session: SqlSession, statement: string): void {
+  private recordSkip(session: SqlSession, statementOutline: string): void {
     this.hasSkipped = true;
     const divergence = this.divergenceOf(session);
-    if (statement.startsWith("\\ if ")) divergence.openConditions++;
-    if (statement === "\\ endif") divergence.openConditions--;
-    if (statement.startsWith("use ")) session.database = undefined;
+    if (statementOutline.startsWith("\\ if ")) divergence.openConditions++;
+    if (statementOutline === "\\ endif") divergence.openConditions--;
+    if (statementOutline.startsWith("use ")) session.database = undefined;
 
-    const changedTable = (CHANGES_ROWS.exec(statement) ?? CREATES_FROM_QUERY.exec(statement))?.[1];
+    const changedTable = (CHANGES_ROWS.exec(statementOutline) ?? CREATES_FROM_QUERY.exec(statementOutline))?.[1];
     if (changedTable) this.incompleteData.add(qualifyTable(session, changedTable));
 
-    const replacedTable = REPLACES_TABLE.exec(statement)?.[1];
+    const replacedTable = REPLACES_TABLE.exec(statementOutline)?.[1];
     if (replacedTable && !divergence.isInOtherSchema) this.replacedTables.add(qualifyTable(session, replacedTable));
 
-    for (const [, column] of statement.matchAll(CHANGES_DEFAULT)) {
-      const table = qualifyTable(session, DEFINES_TABLE.exec(statement)?.[1] ?? "");
+    for (const [, column] of statementOutline.matchAll(CHANGES_DEFAULT)) {
+      const table = qualifyTable(session, DEFINES_TABLE.exec(statementOutline)?.[1] ?? "");
       this.staleDefaults.set(table, [...(this.staleDefaults.get(table) ?? []), column]);
     }
 
-    const databaseOrRole = SETS_DEFAULT_SEARCH_PATH.exec(statement)?.[1];
+    const databaseOrRole = SETS_DEFAULT_SEARCH_PATH.exec(statementOutline)?.[1];
     if (databaseOrRole) this.namesWithOtherSchema.add(databaseOrRole);
   }
 }

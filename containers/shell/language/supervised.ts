@@ -84,7 +84,7 @@ export class LoopWatch {
   private iterationStartedAt: number;
   /** How many iterations in a row had an unknown result. */
   private unknownIterations = 0;
-  private isFirst = true;
+  private isFirstIteration = true;
   /** The values of the condition's variables at the last iteration with an unknown result. */
   private conditionValues: string | undefined;
 
@@ -119,11 +119,11 @@ export class LoopWatch {
 
     this.countsAtIterationStart = { ...counts };
     this.iterationStartedAt = shell.process.now();
-    this.isFirst = false;
+    this.isFirstIteration = false;
   }
 
   private isStuck(): boolean {
-    const hasWaited = !this.isFirst && this.shell.process.now() - this.iterationStartedAt >= MIN_WAIT_MS;
+    const hasWaited = !this.isFirstIteration && this.shell.process.now() - this.iterationStartedAt >= MIN_WAIT_MS;
     const isBounded = this.loop.kind !== "while";
     if (isBounded) return hasWaited && this.unknownIterations >= MAX_RETRIES;
     return this.unknownIterations >= (hasWaited ? 1 : MAX_BUSY_ITERATIONS);

@@ -28,7 +28,7 @@ function sizeOf({ value = "", items }: Variable): number {
 
 export const isName = (text: string): boolean => /^[A-Za-z_]\w*$/.test(text);
 
-const recased = ({ recase }: Variable, text: string): string => {
+const applyCase = ({ recase }: Variable, text: string): string => {
   if (recase === undefined) return text;
   return recase === "lower" ? text.toLowerCase() : text.toUpperCase();
 };
@@ -43,7 +43,9 @@ export class ShellVariables {
   private readonly scopes: Map<string, Variable | undefined>[] = [];
   /** Reports a change in the variables' memory use to the shell's process. */
   allocate = (_bytes: number): void => {};
-  private readonly memory = new VariableMemory({ allocate: (bytes) => this.allocate(bytes) }, () => this.measure());
+  private readonly memory = new VariableMemory({ allocate: (bytes) => this.allocate(bytes) }, () =>
+    this.measureMemory(),
+  );
   private cachedEnvironment: ReadonlyMap<string, string> | undefined;
 
   constructor(env: Iterable<readonly [string, string]> = []) {
@@ -97,7 +99,7 @@ export class ShellVariables {
 
   set(name: string, text: string): void {
     const variable = this.getWritable(name);
-    const value = recased(variable, text);
+    const value = applyCase(variable, text);
     if (variable.items) {
       // Assigning to an array without an index sets element 0.
       this.setItem(name, "0", value);
@@ -110,7 +112,7 @@ export class ShellVariables {
 
   setItem(name: string, key: string, text: string): void {
     const variable = this.getWritable(name);
-    const value = recased(variable, text);
+    const value = applyCase(variable, text);
     if (!variable.items) {
       // The variable becomes an array, with its old value as element 0.
       variable.items = new Map(variable.value === undefined ? [] : [["0", variable.value]]);
@@ -157,8 +159,8 @@ export class ShellVariables {
   }
 
   popScope(): void {
-    for (const [name, old] of this.scopes.pop() ?? []) {
-      if (old) this.byName.set(name, old);
+    for (const [name, shadowed] of this.scopes.pop() ?? []) {
+      if (shadowed) this.byName.set(name, shadowed);
       else this.byName.delete(name);
     }
     this.cachedEnvironment = undefined;
@@ -168,15 +170,15 @@ export class ShellVariables {
   makeLocal(name: string, keepsValue = false): void {
     const scope = this.scopes.at(-1);
     if (!scope || scope.has(name)) return;
-    const old = this.byName.get(name);
-    if (old?.isReadOnly) throw readOnlyError(name);
-    scope.set(name, old);
+    const shadowed = this.byName.get(name);
+    if (shadowed?.isReadOnly) throw readOnlyError(name);
+    scope.set(name, shadowed);
     this.byName.delete(name);
-    if (old?.isExported) this.export(name);
-    if (keepsValue && old?.value !== undefined) this.set(name, old.value);
+    if (shadowed?.isExported) this.export(name);
+    if (keepsValue && shadowed?.value !== undefined) this.set(name, shadowed.value);
   }
 
-  private measure(): number {
+  private measureMemory(): number {
     let size = 0;
     for (const variables of [this.byName, ...this.scopes]) {
       for (const variable of variables.values()) size += variable ? sizeOf(variable) : 0;

@@ -47,12 +47,12 @@ interface Settings {
   /** The name of the file that is served for a folder. */
   readonly index: string;
   /** The MIME types, by file extension. */
-  readonly types: Readonly<Record<string, string>>;
+  readonly mimeTypes: Readonly<Record<string, string>>;
 }
 
 /** Reads the index, home and MIME type settings of httpd.conf. Throws CommandError for unsupported lines. */
 function readSettings({ files }: Process, path: string, home: string): Settings {
-  let settings: Settings = { home, index: "index.html", types: MIME_TYPES };
+  let settings: Settings = { home, index: "index.html", mimeTypes: MIME_TYPES };
   if (files.kind(path) !== "file") return settings;
   for (const rawLine of Buffer.from(files.read(path)).toString().split("\n")) {
     const line = rawLine.replace(/#.*/, "").trim();
@@ -64,7 +64,7 @@ function readSettings({ files }: Process, path: string, home: string): Settings 
     if (key === undefined) throw new CommandError(notSimulatedMessage(`the line "${line}" of ${path}`));
     if (key === "I") settings = { ...settings, index: value };
     else if (key === "H") settings = { ...settings, home: value };
-    else settings = { ...settings, types: { ...settings.types, [key.slice(1)]: value } };
+    else settings = { ...settings, mimeTypes: { ...settings.mimeTypes, [key.slice(1)]: value } };
   }
   return settings;
 }
@@ -84,11 +84,11 @@ function parseRange(header: string | undefined, size: number): { first: number; 
   return first > last ? undefined : { first, last };
 }
 
-function fileResponse({ files }: Process, path: string, request: WebRequest, { types }: Settings): WebResponse {
+function fileResponse({ files }: Process, path: string, request: WebRequest, { mimeTypes }: Settings): WebResponse {
   const bytes = tryCall(() => files.read(path));
   if (!bytes) return errorResponse(404);
   const { modified, size } = files.stat(path);
-  const type = types[path.slice(path.lastIndexOf(".") + 1)];
+  const type = mimeTypes[path.slice(path.lastIndexOf(".") + 1)];
   const range = parseRange(request.headers.range, size);
   const headers = {
     Connection: "close",

@@ -100,9 +100,9 @@ function formatTable(columns: readonly PsColumn[], processes: readonly ProcessIn
 }
 
 export const ps = printingProgram((process) => {
-  const [, word = ""] = process.args;
-  if (isGnu(process.files) && /^-?(aux\w*|ef\w*)$/.test(word)) {
-    return formatProcpsTable(process, word.includes("a"));
+  const [, firstArg = ""] = process.args;
+  if (isGnu(process.files) && /^-?(aux\w*|ef\w*)$/.test(firstArg)) {
+    return formatProcpsTable(process, firstArg.includes("a"));
   }
 
   const options = readOptions(process.args, "o:TaAdefuxwlp:");

@@ -55,7 +55,7 @@ export interface ForwardOptions {
   readonly failfast: boolean;
 }
 
-const PORT = 53;
+const DEFAULT_PORT = 53;
 const MAX_UPSTREAMS = 15;
 const DEFAULTS: Omit<ForwardOptions, "from" | "to"> = {
   except: [],
@@ -196,7 +196,7 @@ function readNameservers(file: string): UpstreamAddress[] {
   }
   const lines = text.split("\n").map((line) => line.trim().split(/\s+/));
   return lines.flatMap(([word, host]) =>
-    word === "nameserver" && host !== undefined ? [{ host: withoutIPv6Zone(host), port: PORT }] : [],
+    word === "nameserver" && host !== undefined ? [{ host: withoutIPv6Zone(host), port: DEFAULT_PORT }] : [],
   );
 }
 
@@ -213,7 +213,7 @@ function parseUpstream(text: string, folder: string): UpstreamAddress[] {
   // Matches `[ipv6]:port` and `host:port`.
   const [, bracketed, bareHost, port] = /^(?:\[([^\]]*)\]|([^:]*)):(\d+)$/.exec(rest) ?? [];
   const host = bracketed ?? bareHost ?? rest.replace(/^\[|\]$/g, "");
-  if (isIP(withoutIPv6Zone(host)) > 0) return [{ host, port: port === undefined ? PORT : Number(port) }];
+  if (isIP(withoutIPv6Zone(host)) > 0) return [{ host, port: port === undefined ? DEFAULT_PORT : Number(port) }];
 
   const file = path.resolve(folder, rest);
   try {

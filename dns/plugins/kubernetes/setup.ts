@@ -18,7 +18,7 @@ import { DIRECTIVE_DEFAULTS, type KubernetesOptions } from "./options.js";
 import { kubernetes } from "./serve.js";
 import type { ZoneLabels } from "./zone.js";
 
-const PODS: readonly string[] = ["disabled", "insecure", "verified"] satisfies PodsMode[];
+const PODS_MODES: readonly string[] = ["disabled", "insecure", "verified"] satisfies PodsMode[];
 const MAX_TTL = 3600;
 /**
  * Properties for CoreDNS's connection to the API server. They are refused, because this server runs inside its cluster.
@@ -65,7 +65,7 @@ function parseLabelMatcher(property: CorefileDirective, description: string): (l
 
 function parsePodsMode(property: CorefileDirective): PodsMode {
   const [mode] = expectArgs(property, 1);
-  if (!PODS.includes(mode))
+  if (!PODS_MODES.includes(mode))
     throw new CorefileError(
       property.line,
       `wrong value for pods: ${mode},  must be one of: disabled, verified, insecure`,

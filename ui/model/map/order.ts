@@ -6,7 +6,7 @@ import { matchesValidSelector } from "../../../api/kinds/labels.js";
 import type { LabelSelector } from "../../../api/kinds/schema/api/meta.v1.js";
 import type { ClusterSnapshot } from "../../history/history.js";
 import type { LabelPairs } from "../../history/summary.js";
-import { type PolicyModel, peerNamespaces } from "../policies.js";
+import { createPeerNamespaceMatcher, type PolicyModel } from "../policies.js";
 import type { ViewModel } from "../view-model.js";
 import type { WorkloadModel } from "../workloads.js";
 
@@ -93,7 +93,7 @@ function findAllowedTraffic(
   return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
     const peers = ingress.flatMap(({ from = [] }) => from).filter(({ ipBlock }) => !ipBlock);
     const sameNamespacePeers = peers.filter(({ namespaceSelector }) =>
-      peerNamespaces(snapshot, namespace, namespaceSelector)(namespace),
+      createPeerNamespaceMatcher(snapshot, namespace, namespaceSelector)(namespace),
     );
     return {
       from: new Set(sameNamespacePeers.flatMap(({ podSelector = {} }) => selectWorkloads(workloads, podSelector))),

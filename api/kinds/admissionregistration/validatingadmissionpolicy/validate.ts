@@ -18,7 +18,7 @@ import { FAILURE_POLICIES, oneOf, validateMatchConditions, validateMatchConstrai
 
 const REASONS = ["Forbidden", "Invalid", "RequestEntityTooLarge"];
 const MAX_AUDIT_ANNOTATIONS = 20;
-const MAX_VALUE_EXPRESSION = 5 * 1024;
+const MAX_VALUE_EXPRESSION_BYTES = 5 * 1024;
 
 function validateValidation(validation: Validation, compiler: PolicyCompiler, path: string): FieldError[] {
   const { expression = "", message = "", messageExpression = "", reason } = validation;
@@ -54,8 +54,8 @@ function validateAuditAnnotation(
   const expression = valueExpression.trim();
   const fieldPath = `${path}.valueExpression`;
   if (expression === "") return [...errors, required(fieldPath, "valueExpression is not specified")];
-  if (byteLength(expression) > MAX_VALUE_EXPRESSION)
-    return [...errors, required(fieldPath, `must not exceed ${MAX_VALUE_EXPRESSION} bytes in length`)];
+  if (byteLength(expression) > MAX_VALUE_EXPRESSION_BYTES)
+    return [...errors, required(fieldPath, `must not exceed ${MAX_VALUE_EXPRESSION_BYTES} bytes in length`)];
   return [...errors, ...compiler.errors(expression, ["string", "null_type"], fieldPath, {}, valueExpression)];
 }
 

@@ -119,7 +119,7 @@ export class PolicyValidator {
     const round = this.#expressions.startRound(scope, BUDGET);
     const results = this.#rules.map(({ expression }) => round.evaluate(expression));
     const hasFailed = (i: number): boolean => (results[i] as { value?: unknown }).value === false;
-    const messages = this.#evaluateMessages(scope, round.remaining, hasFailed);
+    const messages = this.#evaluateMessages(scope, round.remainingBudget, hasFailed);
     return results.flatMap((result, index) => {
       if ("error" in result) return this.#violationsForError(result.error, index);
       if (messages instanceof OutOfBudget)

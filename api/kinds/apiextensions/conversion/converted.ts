@@ -26,14 +26,14 @@ function asTypedObject(value: unknown): JsonMap {
   return value;
 }
 
-const RULES = {
+const MAP_VALIDATORS = {
   labels: (map: Record<string, string>) => validateLabels(map, "metadata.labels"),
   annotations: (map: Record<string, string>) => validateAnnotations(map, "metadata.annotation"),
 };
 
 /** Validates and returns the labels or annotations of a converted object, if it has any. */
 function readStringMap(
-  name: keyof typeof RULES,
+  name: keyof typeof MAP_VALIDATORS,
   converted: unknown,
   before: Readonly<Record<string, string>> = {},
 ): Record<string, string> | undefined {
@@ -53,7 +53,7 @@ function readStringMap(
   const isUnchanged =
     keys.length === Object.keys(before).length &&
     keys.every((key) => Object.hasOwn(before, key) && before[key] === map[key]);
-  const errors = isUnchanged ? [] : RULES[name](map);
+  const errors = isUnchanged ? [] : MAP_VALIDATORS[name](map);
   if (errors.length > 0) throw new ConversionReviewError(aggregateFieldErrors(errors));
   return map;
 }

@@ -75,14 +75,14 @@ export function convertedObjects(review: unknown, version: ReviewVersion, uid: s
   checkType(review, version);
   const { kind = "", apiVersion = "", response } = review as { kind?: string; apiVersion?: string; response?: unknown };
   // Upstream applies the strict response checks only to v1.
-  const strict = version === "v1";
-  if (strict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
+  const isStrict = version === "v1";
+  if (isStrict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
     throw new ConversionReviewError(
       `expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`,
     );
   if (!response) throw new ConversionReviewError("no response provided");
   const responseUid = textAt(response, ["uid"]);
-  if (strict && responseUid !== uid)
+  if (isStrict && responseUid !== uid)
     throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(responseUid)}`);
 
   const status = textAt(response, ["result", "status"]);

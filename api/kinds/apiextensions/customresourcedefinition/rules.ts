@@ -77,7 +77,7 @@ function validatePreserveUnknownFields(object: CustomResourceDefinition, old?: C
 }
 
 /** Runs the checks that come after spec validation, on both create and update. */
-const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] => [
+const validateAfterSpec = (object: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] => [
   ...validateNames(object.status?.acceptedNames ?? {}, "status.acceptedNames"),
   ...validateStoredVersions(object),
   ...validateApproval(object.spec?.group ?? "", object.metadata, old?.metadata),
@@ -108,7 +108,7 @@ export const validateDefinition = (object: CustomResourceDefinition, { features 
       ...CREATE_OPTIONS,
       hasNameLengthLimit: features.BoundedNameRuleCost,
     }),
-    ...validateRest(object),
+    ...validateAfterSpec(object),
   ]);
 
 export function validateDefinitionUpdate(
@@ -130,7 +130,7 @@ export function validateDefinitionUpdate(
       : []),
     ...validateImmutableField(spec.group, oldSpec.group, "spec.group"),
     ...validateImmutableField(spec.names.plural, oldSpec.names.plural, "spec.names.plural"),
-    ...validateRest(object, old),
+    ...validateAfterSpec(object, old),
   ]);
 }
 

@@ -65,19 +65,19 @@ function validateISCSI(iscsi: ISCSIVolumeSource, path: string): FieldError[] {
   ];
 }
 
-const HOST_PORTS = "must be a host:port pair or multiple pairs separated by commas";
+const HOST_PORTS_MESSAGE = "must be a host:port pair or multiple pairs separated by commas";
 /** Matches `host:port` and `[ipv6]:port`. */
 const HOST_AND_PORT = /^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/;
 
 function validateQuobyte(source: QuobyteVolumeSource, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (!source.registry) {
-    errors.push(required(`${path}.registry`, HOST_PORTS));
+    errors.push(required(`${path}.registry`, HOST_PORTS_MESSAGE));
   } else if (byteLength(source.tenant ?? "") > 64) {
     errors.push(required(`${path}.tenant`, "must be a UUID and may not exceed a length of 64 characters"));
   } else {
     for (const pair of source.registry.split(",")) {
-      if (!HOST_AND_PORT.test(pair)) errors.push(invalid(`${path}.registry`, source.registry, HOST_PORTS));
+      if (!HOST_AND_PORT.test(pair)) errors.push(invalid(`${path}.registry`, source.registry, HOST_PORTS_MESSAGE));
     }
   }
   return [...errors, ...requireField(source.volume, `${path}.volume`)];

@@ -70,14 +70,14 @@ const toFieldPath = (goName: string): string => goName.charAt(0).toLowerCase() +
 
 function validateUpdate(object: Event, old: Event): FieldError[] {
   const core = eventToCore(object);
-  const before = eventToCore(old);
+  const oldCore = eventToCore(old);
   // Convert both Events to upstream's internal Go type, because error messages print values in that form.
   const newFields = internal("Event", core);
-  const oldFields = internal("Event", before);
+  const oldFields = internal("Event", oldCore);
   return [
     ...validateLegacyEvent(core, "reportingController"),
-    ...validateKubeObjectMetaUpdate(core.metadata, before.metadata),
-    ...(semanticEqual(core.series, before.series) ? [] : validateSeries(core)),
+    ...validateKubeObjectMetaUpdate(core.metadata, oldCore.metadata),
+    ...(semanticEqual(core.series, oldCore.series) ? [] : validateSeries(core)),
     ...IMMUTABLE_FIELDS.flatMap((name) => validateImmutableField(newFields[name], oldFields[name], toFieldPath(name))),
   ];
 }

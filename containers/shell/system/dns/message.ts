@@ -152,21 +152,21 @@ class AnswerReader {
 export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   // The header has six 16-bit fields. The last three are the record counts of the sections.
-  const [id, bits, questionCount, ...counts] = Array.from({ length: 6 }, () => reader.readUint(2));
+  const [id, flagBits, questionCount, ...recordCounts] = Array.from({ length: 6 }, () => reader.readUint(2));
   for (let i = 0; i < questionCount; i++) {
     // Skip the question: its name, type and class.
     reader.readName();
     reader.readBytes(4);
   }
   // Drop OPT records (type 41), which hold EDNS options rather than DNS data.
-  const [answers, authorities, additional] = counts.map((count) =>
+  const [answers, authorities, additional] = recordCounts.map((count) =>
     Array.from({ length: count }, () => reader.readRecord()).filter(({ type }) => type !== "TYPE41"),
   );
   return {
     id,
-    rcode: bits & RCODE_MASK,
-    isAuthoritative: (bits & FLAGS.aa) !== 0,
-    flags: Object.entries(FLAGS).flatMap(([name, bit]) => (bits & bit ? [name] : [])),
+    rcode: flagBits & RCODE_MASK,
+    isAuthoritative: (flagBits & FLAGS.aa) !== 0,
+    flags: Object.entries(FLAGS).flatMap(([name, bit]) => (flagBits & bit ? [name] : [])),
     answers,
     authorities,
     additional,
@@ -182,11 +182,11 @@ export function reverseName(address: string): string | undefined {
 
   // Expand the `::` of an IPv6 address to groups of zeros.
   const [head, tail] = address.split("::");
-  const groups = (text: string | undefined): string[] => (text ? text.split(":") : []);
-  const omittedGroupCount = tail === undefined ? 0 : 8 - groups(head).length - groups(tail).length;
+  const splitGroups = (text: string | undefined): string[] => (text ? text.split(":") : []);
+  const omittedGroupCount = tail === undefined ? 0 : 8 - splitGroups(head).length - splitGroups(tail).length;
   if (omittedGroupCount < 0) return undefined;
-  const all = [...groups(head), ...Array<string>(omittedGroupCount).fill("0"), ...groups(tail)];
-  if (all.length !== 8) return undefined;
-  const digits = all.map((group) => group.padStart(4, "0")).join("");
+  const allGroups = [...splitGroups(head), ...Array<string>(omittedGroupCount).fill("0"), ...splitGroups(tail)];
+  if (allGroups.length !== 8) return undefined;
+  const digits = allGroups.map((group) => group.padStart(4, "0")).join("");
   return `${[...digits].reverse().join(".")}.ip6.arpa`;
 }

@@ -7,12 +7,12 @@ import { isExtendedResource, isHugePageName, isNativeResource, podQOS } from "..
 import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelects } from "./evaluator.js";
 
 const COUNT = objectCountName("", "pods");
-const COMPUTE = ["cpu", "memory", "ephemeral-storage"];
+const COMPUTE_RESOURCES = ["cpu", "memory", "ephemeral-storage"];
 const RESOURCES = [
   COUNT,
-  ...COMPUTE,
-  ...COMPUTE.map((name) => `requests.${name}`),
-  ...COMPUTE.map((name) => `limits.${name}`),
+  ...COMPUTE_RESOURCES,
+  ...COMPUTE_RESOURCES.map((name) => `requests.${name}`),
+  ...COMPUTE_RESOURCES.map((name) => `limits.${name}`),
   "pods",
 ];
 /**
@@ -20,11 +20,11 @@ const RESOURCES = [
  * extend it to other resources.
  */
 const MANDATORY = ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
-const DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";
+const DEVICE_CLASS_PREFIX = "deviceclass.resource.kubernetes.io/";
 
 /** Whether a quota name is `requests.` followed by the name of an extended resource or a device class. */
 export const isExtendedQuotaName = (name: string): boolean =>
-  name.startsWith("requests.") && (!isNativeResource(name) || name.startsWith(`requests.${DEVICE_CLASS}`));
+  name.startsWith("requests.") && (!isNativeResource(name) || name.startsWith(`requests.${DEVICE_CLASS_PREFIX}`));
 
 /**
  * Whether a pod is in the quota scope Terminating, which means that it has an active deadline. This is unrelated to
@@ -47,14 +47,15 @@ export function isCharged(pod: Pod, now: number): boolean {
 function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
   const result: Record<string, string> = { pods: "1" };
   for (const [name, amount] of sortedAmounts(requests)) {
-    if (COMPUTE.includes(name) || isHugePageName(name)) {
+    if (COMPUTE_RESOURCES.includes(name) || isHugePageName(name)) {
       result[name] = amount;
       result[`requests.${name}`] = amount;
-    } else if (isExtendedResource(name) || name.startsWith(DEVICE_CLASS)) {
+    } else if (isExtendedResource(name) || name.startsWith(DEVICE_CLASS_PREFIX)) {
       result[`requests.${name}`] = amount;
     }
   }
-  for (const [name, amount] of sortedAmounts(limits)) if (COMPUTE.includes(name)) result[`limits.${name}`] = amount;
+  for (const [name, amount] of sortedAmounts(limits))
+    if (COMPUTE_RESOURCES.includes(name)) result[`limits.${name}`] = amount;
   return result;
 }
 
@@ -107,16 +108,16 @@ function usesOtherNamespaces({ affinity }: PodSpec): boolean {
 
 function inScope(scope: ScopeRequirement, pod: Pod): boolean {
   const spec: PodSpec = pod.spec ?? { containers: [] };
-  const bestEffort = (): boolean => (pod.status?.qosClass || podQOS(spec)) === "BestEffort";
+  const isBestEffort = (): boolean => (pod.status?.qosClass || podQOS(spec)) === "BestEffort";
   switch (scope.scopeName) {
     case "Terminating":
       return isTerminating(pod);
     case "NotTerminating":
       return !isTerminating(pod);
     case "BestEffort":
-      return bestEffort();
+      return isBestEffort();
     case "NotBestEffort":
-      return !bestEffort();
+      return !isBestEffort();
     case "PriorityClass":
       return scopeSelects(scope, spec.priorityClassName || undefined);
     case "CrossNamespacePodAffinity":
