@@ -98,13 +98,14 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 
   async patch(...[namespace, name, type, body, options = {}]: Parameters<ResourceClient["patch"]>): Promise<ApiObject> {
-    if (!this.findLargeEntry(namespace, name, options) && !this.context.replicas.isLargeObject(body))
-      return this.inner.patch(namespace, name, type, body, options);
+    const isLarge =
+      this.findLargeEntry(namespace, name, options) !== undefined || this.context.replicas.isLargeObject(body);
+    if (!isLarge) return this.inner.patch(namespace, name, type, body, options);
+
     const { subresource, force } = options;
-    return this.storedOrResponse(
-      namespace,
-      await this.writeOnReplica(namespace, { method: "PATCH", name, subresource, type, body, force }, options),
-    );
+    const request: OffloadedRequest = { method: "PATCH", name, subresource, type, body, force };
+    const response = await this.writeOnReplica(namespace, request, options);
+    return this.storedOrResponse(namespace, response);
   }
 
   async delete(...[namespace, name, options = {}]: Parameters<ResourceClient["delete"]>): Promise<void> {
@@ -119,6 +120,7 @@ export class OffloadingResourceClient implements ResourceClient {
   ): Promise<ApiObject> {
     if (!this.findLargeEntry(namespace, name, options))
       return this.inner.createSubresource(namespace, name, subresource, body, options);
+    // `isWhole` asks the replica for the full response, because it cannot be read from the store.
     return this.writeOnReplica(
       namespace,
       { method: "POST", name, subresource, type: JSON_TYPE, body, isWhole: true },
@@ -130,6 +132,7 @@ export class OffloadingResourceClient implements ResourceClient {
     return this.context.services.store.get(storageKey(this.context.kind(), namespace, name));
   }
 
+  /** Returns the stored entry if it is large enough for writes to be offloaded. Always undefined for a dry run. */
   private findLargeEntry(namespace: string, name: string, { dryRun }: WriteOptions): KeyValue | undefined {
     const entry = dryRun ? undefined : this.entry(namespace, name);
     return entry && this.context.replicas.isLargeEntry(entry) ? entry : undefined;
@@ -151,22 +154,18 @@ export class OffloadingResourceClient implements ResourceClient {
     entry: KeyValue,
     next: ApiObject,
     options: WriteOptions & { readonly subresource?: string },
-  ) {
-    const { metadata = {}, ...rest } = createMergePatch(decodeEntry(entry, this.context.kind()), next) as {
-      readonly metadata?: WriteDocument;
-    };
+  ): Promise<ApiObject> {
+    const current = decodeEntry(entry, this.context.kind());
+    const { metadata = {}, ...rest } = createMergePatch(current, next) as { readonly metadata?: WriteDocument };
     const body = {
       ...rest,
       metadata: { ...metadata, managedFields: undefined, resourceVersion: String(entry.revision) },
     };
-    return this.storedOrResponse(
-      namespace,
-      await this.writeOnReplica(
-        namespace,
-        { method: "PATCH", name, subresource: options.subresource, type: MERGE_PATCH_TYPE, body },
-        options,
-      ),
-    );
+
+    const { subresource } = options;
+    const request: OffloadedRequest = { method: "PATCH", name, subresource, type: MERGE_PATCH_TYPE, body };
+    const response = await this.writeOnReplica(namespace, request, options);
+    return this.storedOrResponse(namespace, response);
   }
 
   private writeOnReplica(
@@ -192,11 +191,15 @@ function createMergePatch(before: WriteDocument, after: WriteDocument): WriteDoc
     const oldValue = before[name];
     const newValue = after[name];
     if (oldValue === newValue) continue;
-    if (newValue === undefined || newValue === null) patch[name] = null;
-    else if (isObject(oldValue) && isObject(newValue)) {
+    if (newValue === undefined || newValue === null) {
+      // In a merge patch, null removes a field.
+      patch[name] = null;
+    } else if (isObject(oldValue) && isObject(newValue)) {
       const inner = createMergePatch(oldValue, newValue);
       if (Object.keys(inner).length > 0) patch[name] = inner;
-    } else patch[name] = newValue;
+    } else {
+      patch[name] = newValue;
+    }
   }
   return patch;
 }

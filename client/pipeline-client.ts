@@ -112,7 +112,8 @@ class PipelineResourceClient implements ResourceClient {
   async get(namespace: string, name: string): Promise<ApiObject> {
     const { services } = this.caller;
     const target = this.target(namespace, name);
-    return (await read(services, target.kind, (state) => get(state, target), namespace)).object;
+    const result = await read(services, target.kind, (state) => get(state, target), namespace);
+    return result.object;
   }
 
   async list(namespace: string, options: ClientListOptions = {}): ReturnType<ResourceClient["list"]> {
@@ -129,8 +130,8 @@ class PipelineResourceClient implements ResourceClient {
 
   async create(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
     const target = this.target(namespace, object.metadata.name);
-    return (await create(this.caller.services, this.context(options), target, withTypeMeta(target.kind, object)))
-      .object;
+    const result = await create(this.caller.services, this.context(options), target, withTypeMeta(target.kind, object));
+    return result.object;
   }
 
   update(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
@@ -148,25 +149,22 @@ class PipelineResourceClient implements ResourceClient {
     options?: WriteOptions,
   ): Promise<ApiObject> {
     const target = this.target(namespace, object.metadata.name, subresource);
-    return (await put(this.caller.services, this.context(options), target, withTypeMeta(target.kind, object))).object;
+    const result = await put(this.caller.services, this.context(options), target, withTypeMeta(target.kind, object));
+    return result.object;
   }
 
   async modify(...[namespace, name, change, options]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
-    return (
-      await modify(
-        this.caller.services,
-        this.context(options),
-        this.target(namespace, name, options?.subresource),
-        change,
-      )
-    ).object;
+    const target = this.target(namespace, name, options?.subresource);
+    const result = await modify(this.caller.services, this.context(options), target, change);
+    return result.object;
   }
 
   async patch(...[namespace, name, type, body, options]: Parameters<ResourceClient["patch"]>): Promise<ApiObject> {
     const { services, fieldManager } = this.caller;
     const change = { type, body, force: options?.force, manager: options?.fieldManager ?? fieldManager };
-    return (await patch(services, this.context(options), this.target(namespace, name, options?.subresource), change))
-      .object;
+    const target = this.target(namespace, name, options?.subresource);
+    const result = await patch(services, this.context(options), target, change);
+    return result.object;
   }
 
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
@@ -180,17 +178,17 @@ class PipelineResourceClient implements ResourceClient {
 
   async getScale(namespace: string, name: string): Promise<Scale> {
     const target = requireScale(this.target(namespace, name, "scale"));
-    return (await read(this.caller.services, target.kind, (state) => getScale(state, target))).object;
+    const result = await read(this.caller.services, target.kind, (state) => getScale(state, target));
+    return result.object;
   }
 
   async updateScale(namespace: string, scale: Scale, options?: WriteOptions): Promise<Scale> {
     const target = requireScale(this.target(namespace, scale.metadata.name, "scale"));
-    return (
-      await writeScale(this.caller.services, this.context(options), target, {
-        isApply: false,
-        next: () => cloneJson(scale),
-      })
-    ).object;
+    const result = await writeScale(this.caller.services, this.context(options), target, {
+      isApply: false,
+      next: () => cloneJson(scale),
+    });
+    return result.object;
   }
 
   async createSubresource(
@@ -198,9 +196,11 @@ class PipelineResourceClient implements ResourceClient {
   ): Promise<ApiObject> {
     const { services } = this.caller;
     const target = this.target(namespace, name, subresource);
-    const connect = services.resources.get(`${target.kind.group}/${target.kind.resource}`)?.connect?.[subresource];
-    if (!connect) throw noSuchSubresource(target.kind, subresource);
-    return (await connect(body, target, this.context(options), services)).object;
+    const resourceHandlers = services.resources.get(`${target.kind.group}/${target.kind.resource}`);
+    const handleSubresource = resourceHandlers?.connect?.[subresource];
+    if (!handleSubresource) throw noSuchSubresource(target.kind, subresource);
+    const result = await handleSubresource(body, target, this.context(options), services);
+    return result.object;
   }
 }
 
@@ -216,9 +216,9 @@ export const userInfoFor = (name: string): UserInfo => ({ name, groups: defaultG
 
 /** Returns the groups that the authenticators would give to this user. */
 function defaultGroups(user: string): string[] {
-  const account = /^system:serviceaccount:([^:]+):/.exec(user);
-  const node = user.startsWith("system:node:") ? ["system:nodes"] : [];
-  return account
-    ? ["system:serviceaccounts", `system:serviceaccounts:${account[1]}`, "system:authenticated"]
-    : [...node, "system:masters", "system:authenticated"];
+  const accountNamespace = /^system:serviceaccount:([^:]+):/.exec(user)?.[1];
+  if (accountNamespace)
+    return ["system:serviceaccounts", `system:serviceaccounts:${accountNamespace}`, "system:authenticated"];
+  const nodeGroups = user.startsWith("system:node:") ? ["system:nodes"] : [];
+  return [...nodeGroups, "system:masters", "system:authenticated"];
 }

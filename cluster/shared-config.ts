@@ -37,6 +37,7 @@ export interface ClusterSettings {
   readonly host: string;
   /** The subject alternative names of the server certificate. */
   readonly names: ServerNames;
+  /** The ranges from which Services get their cluster IPs and node ports. */
   readonly ranges: ServiceRanges;
   /**
    * The addresses of programs outside the cluster that handle the traffic of specific Services (the `services` option).
@@ -55,6 +56,7 @@ export interface SharedClusterConfig extends ClusterSettings {
   readonly hasOwnCa: boolean;
   /** The certificate authorities for client certificates. */
   readonly clientCas: () => ClientCaBundle;
+  /** The settings for issuing and verifying service account tokens. */
   readonly tokens: Awaited<ReturnType<typeof tokenSettings>>;
   readonly tls: TlsOptions;
   /** Returns the client certificate for aggregated API servers, or undefined if the cluster has no CA. */
@@ -85,6 +87,7 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
     environment: platformOf(options.environment),
     isKubeadm: options.environment === "kind-full",
     host,
+    // The first address of the range belongs to the `kubernetes` Service.
     names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),
     ranges,
     programs: parseServiceOverrides(options.services),
@@ -104,29 +107,28 @@ export async function withCredentials(
     ? credentialsFromCertificate(options.certificate)
     : undefined;
   const { credentials, saved } = credentialsWithoutCa ?? (await loadCredentials(folder, names, Date.now()));
-  const clientCas = createClientCaProvider(
-    credentialsWithoutCa ? "" : credentials.certificates.ca.cert,
-    options.clientCaFile,
-    ({ message }) => log.error({ error: message }, "failed to reload the client CAs; keeping the previous ones"),
+  const hasOwnCa = !credentialsWithoutCa;
+  const { ca } = credentials.certificates;
+
+  const clientCas = createClientCaProvider(hasOwnCa ? ca.cert : "", options.clientCaFile, ({ message }) =>
+    log.error({ error: message }, "failed to reload the client CAs; keeping the previous ones"),
   );
   const tokens = await tokenSettings(options, credentials.serviceAccountKey);
   const tls = { ...(options.certificate ?? withCaChain(credentials.certificates)), clients: clientCas };
+
+  // These two are created on first use.
   let tlsTerminator: TlsTerminator | undefined;
   let frontProxyCertificate: KeyAndCert | undefined;
   const frontProxy = (): KeyAndCert | undefined => {
-    if (!credentialsWithoutCa)
-      frontProxyCertificate ??= issueClientCertificate(
-        credentials.certificates.ca,
-        { name: FRONT_PROXY_USER },
-        Date.now(),
-      );
+    if (!hasOwnCa) return undefined;
+    frontProxyCertificate ??= issueClientCertificate(ca, { name: FRONT_PROXY_USER }, Date.now());
     return frontProxyCertificate;
   };
+
   const security = {
     credentials,
-    adminCertificate:
-      settings.isKubeadm && !credentialsWithoutCa ? issueAdminCertificate(credentials.certificates.ca) : undefined,
-    hasOwnCa: !credentialsWithoutCa,
+    adminCertificate: settings.isKubeadm && hasOwnCa ? issueAdminCertificate(ca) : undefined,
+    hasOwnCa,
     clientCas,
     tokens,
     tls,

@@ -45,6 +45,7 @@ export interface ControlPlaneOptions {
   readonly deferredStart?: Pick<DeferredStart, "initialSync" | "acceptingWork"> | undefined;
   /** Resolves when the cluster is ready. Events are held back until then. */
   readonly whenReady?: Promise<void>;
+  /** The destination of the audit log, if there is one. */
   readonly audit?: AuditSink;
   /** The folder of named snapshots; undefined if they live only as long as the cluster. */
   readonly snapshots?: SnapshotsFolder;
@@ -76,7 +77,9 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly context: ControllerContext;
   /** Undefined if the clock cannot be moved by hand. */
   readonly time: ManualTime | undefined;
+  /** Explains what an object is waiting for, as `mockube why` does. */
   readonly why: Why;
+  /** What the rules of `mockube check` can read. */
   readonly checkContext: CheckContext;
   readonly volumesDir: string;
   /** Undefined if nodes are not simulated. */
@@ -87,6 +90,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   dns: DnsResponder | undefined;
   /** Settles when DNS has started. Absent if DNS is off. */
   dnsStarted?: Promise<void>;
+  /** The running forks of this cluster. */
   readonly childForks: ChildForks;
   /** The forks that clients created over HTTP or gRPC, by id. */
   readonly forks: Map<string, LeasedFork>;
@@ -108,6 +112,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   halted?: Error;
   /** Stops everything. */
   readonly shutdown: ShutdownStack;
+  /** Issues a credential for a user. */
   user(userOptions: UserOptions): UserCredential;
 }
 

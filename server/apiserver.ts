@@ -61,6 +61,7 @@ interface ApiServerOptions {
   readonly kubernetesVersion?: KubernetesVersion;
   readonly featureGates?: GateOverrides;
   readonly authorization?: "RBAC" | "AlwaysAllow";
+  /** The ranges from which Services get their cluster IPs and node ports. */
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;
   /** Default: no limit. */
@@ -71,6 +72,7 @@ interface ApiServerOptions {
   readonly roles?: readonly ApiObject[];
   /** The CPU and memory usage of pods and nodes. Without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
+  /** Objects that are refreshed only when a client reads or watches them. */
   readonly lazyObjects?: Services["lazyObjects"];
   /** How to reach webhooks and aggregated APIs that are configured with a service. */
   readonly webhooks?: ServiceRouting;
@@ -115,6 +117,74 @@ export interface ApiServer {
   stop(): Promise<void>;
 }
 
+/** Builds the chain of the admission plugins that the release and the settings enable. */
+function buildAdmissionChain(
+  { store, uid, admission }: ApiServerOptions,
+  { release }: KindCatalogue,
+  webhooks: WebhookClient,
+  admissionMetrics: NonNullable<ApiServerOptions["admissionMetrics"]>,
+): Services["admission"] {
+  const webhookCaller = { client: webhooks, uid, counts: admissionMetrics };
+  const dynamicPlugins = [
+    mutatingPolicies(store),
+    mutatingWebhooks(store, webhookCaller),
+    validatingPolicies(store),
+    validatingWebhooks(store, webhookCaller),
+  ];
+  const availablePlugins = pluginsForRelease(release, allOrderedPlugins(dynamicPlugins, admission));
+  return createAdmissionChain(selectPlugins(availablePlugins, admission), admissionMetrics);
+}
+
+/** Creates the pool of worker threads for expensive requests, or returns undefined if nothing is offloaded. */
+function createReplicaPool(
+  options: ApiServerOptions,
+  services: Services,
+  webhooks: WebhookClient,
+  serverMetrics: ServerMetrics,
+): ReplicaPool | undefined {
+  if (!options.replica) return undefined;
+  const { kubernetesVersion, featureGates, authorization, ranges, admission, controllers = true, tokens } = options;
+  const tokenSettings = tokens && { audiences: tokens.audiences };
+  return new ReplicaPool({
+    services,
+    webhooks,
+    tokens,
+    admission: serverMetrics.admission,
+    script: options.replica,
+    settings: {
+      kubernetesVersion,
+      featureGates,
+      authorization,
+      ranges,
+      admission,
+      controllers,
+      tokens: tokenSettings,
+    },
+  });
+}
+
+/** The parts of an API server that all of its HTTP servers share. */
+interface SharedHttpParts {
+  readonly services: Services;
+  readonly authenticator: Authenticator;
+  readonly aggregator: Aggregator;
+  readonly serverMetrics: ServerMetrics;
+  readonly replicas: ReplicaPool | undefined;
+}
+
+function createAppOptions(
+  { store, tokens }: ApiServerOptions,
+  parts: SharedHttpParts,
+  httpOptions: HttpOptions,
+): AppOptions {
+  const { services, aggregator, serverMetrics } = parts;
+  const { clock, pods, audit, faults, tls, onInternalError, ...nonResourceOptions } = httpOptions;
+  const flows = new FlowControl(store, clock);
+  const openId = (socket?: Socket) => tokens?.documents?.(nonResourceOptions.address(socket));
+  const nonResource = nonResourceHandler({ services, aggregator, flows, openId, serverMetrics, ...nonResourceOptions });
+  return { ...parts, flows, clock, pods, audit, faults, tls, onInternalError, nonResource };
+}
+
 export function createApiServer(options: ApiServerOptions): ApiServer {
   const { store, clock, authenticator, controllers = true, onError = () => {} } = options;
   const webhooks =
@@ -122,27 +192,14 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     createWebhookClient(createServiceResolver(store, options.webhooks), options.webhooks?.isClosed);
   const kinds = new KindCatalogue(undefined, getRelease(options.kubernetesVersion, options.featureGates));
   const serverMetrics = new ServerMetrics(kinds, store);
-  const admissionMetrics = options.admissionMetrics ?? serverMetrics.admission;
-  const webhookCaller = { client: webhooks, uid: options.uid, counts: admissionMetrics };
-  const dynamicPlugins = [
-    mutatingPolicies(store),
-    mutatingWebhooks(store, webhookCaller),
-    validatingPolicies(store),
-    validatingWebhooks(store, webhookCaller),
-  ];
+  const admission = buildAdmissionChain(options, kinds, webhooks, options.admissionMetrics ?? serverMetrics.admission);
   const authorizer = withPrivileged(options.authorization === "AlwaysAllow" ? ALWAYS_ALLOW : rbacAuthorizer(store));
   const services: Services = {
     store,
     lazyObjects: options.lazyObjects,
     checkCapacity: options.podLimit && podLimitCheck(store, options.podLimit),
     kinds,
-    admission: createAdmissionChain(
-      selectPlugins(
-        pluginsForRelease(kinds.release, allOrderedPlugins(dynamicPlugins, options.admission)),
-        options.admission,
-      ),
-      admissionMetrics,
-    ),
+    admission,
     resources: resourceHooks({ ranges: options.ranges, controllers, tokens: options.tokens, usage: options.usage }),
     authorizer: kinds.release.features.NamedAuthorizerReasons ? withNamedReasons("rbac", authorizer) : authorizer,
     authenticateToken: (token, audiences) => authenticator.token(token, audiences),
@@ -154,26 +211,8 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
       return replicas;
     },
   };
-  const { kubernetesVersion, featureGates, authorization, ranges, admission, tokens } = options;
-  const tokenSettings = tokens && { audiences: tokens.audiences };
-  const replicas = options.replica
-    ? new ReplicaPool({
-        services,
-        webhooks,
-        tokens,
-        admission: serverMetrics.admission,
-        script: options.replica,
-        settings: {
-          kubernetesVersion,
-          featureGates,
-          authorization,
-          ranges,
-          admission,
-          controllers,
-          tokens: tokenSettings,
-        },
-      })
-    : undefined;
+  const replicas = createReplicaPool(options, services, webhooks, serverMetrics);
+
   const aggregator = new Aggregator({
     store,
     routing: options.webhooks,
@@ -183,44 +222,23 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
   const crdServing = serveDefinitions(store, services.kinds, (webhook) =>
     createWebhookConverter(webhooks, webhook, options.uid),
   );
-  const metrics = options.usage && serveMetrics(store, services.kinds, aggregator);
-  const instrumentedAuthenticator = serverMetrics.instrumentAuthenticator(authenticator);
+  const resourceMetricsServing = options.usage && serveMetrics(store, services.kinds, aggregator);
+  const httpParts: SharedHttpParts = {
+    services,
+    authenticator: serverMetrics.instrumentAuthenticator(authenticator),
+    aggregator,
+    serverMetrics,
+    replicas,
+  };
+
   let eventExpiry: { stop(): void } | undefined;
   let registration: ReturnType<typeof registerCustomKinds> | undefined;
-  const createAppOptions = ({
-    clock: streamClock,
-    pods,
-    audit,
-    faults,
-    tls,
-    onInternalError,
-    ...rest
-  }: HttpOptions): AppOptions => {
-    const flows = new FlowControl(store, streamClock);
-    const openId = (socket?: Socket) => options.tokens?.documents?.(rest.address(socket));
-    const nonResource = nonResourceHandler({ services, aggregator, flows, openId, serverMetrics, ...rest });
-    return {
-      services,
-      authenticator: instrumentedAuthenticator,
-      aggregator,
-      flows,
-      serverMetrics,
-      clock: streamClock,
-      pods,
-      audit,
-      faults,
-      tls,
-      onInternalError,
-      nonResource,
-      replicas,
-    };
-  };
   return {
     services,
     authenticator,
     aggregator,
-    http: (http) => createApp(createAppOptions(http)),
-    attachedHttp: (http) => createAttachedServer(createAppOptions(http)),
+    http: (http) => createApp(createAppOptions(options, httpParts, http)),
+    attachedHttp: (http) => createAttachedServer(createAppOptions(options, httpParts, http)),
     async start({ bootstrap = true } = {}) {
       eventExpiry = startEventExpiry(services, {
         clock: options.eventClock ?? clock,
@@ -239,7 +257,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     },
     async stop() {
       crdServing.stop();
-      metrics?.stop();
+      resourceMetricsServing?.stop();
       await replicas?.close();
       webhooks.close();
       eventExpiry?.stop();

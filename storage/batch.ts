@@ -70,7 +70,10 @@ class BatchState {
     else this.#keys.set(resource, [key]);
   }
 
-  /** Returns the changed keys of the resource that the prefix belongs to. */
+  /**
+   * Returns the changed keys of the resource that the prefix belongs to, or all changed keys if it names no single
+   * resource.
+   */
   changedKeysOfResource(prefix: string): readonly string[] | undefined {
     const resource = resourcePrefix(prefix);
     return resource === undefined ? [...this.#entries.keys()] : this.#keys.get(resource);
@@ -89,6 +92,7 @@ class WriteDraft implements Draft {
 
   constructor(
     private readonly latest: BatchState,
+    /** The revision before this write's first change. */
     private readonly revision: number,
   ) {}
 
@@ -102,13 +106,18 @@ class WriteDraft implements Draft {
     const committed = this.latest.live.list(prefix);
     const changed = this.#changedUnder(prefix);
     if (changed.size === 0) return committed;
+
     const unchanged = committed.entries.filter((entry) => !changed.has(entry.key));
-    const entries = [...unchanged, ...[...changed].flatMap((key) => this.#lookup(key) ?? [])];
+    // Deleted keys have no entry, and are left out.
+    const written = [...changed].flatMap((key) => this.#lookup(key) ?? []);
+    const entries = [...unchanged, ...written];
     return { entries: entries.sort((a, b) => compareKeys(a.key, b.key)) };
   }
 
+  /** Adds a write of another key, which is committed together with the main write. */
   alsoWrite(key: string, decide: DecideWrite): void {
-    if (!this.applyWrite(key, decide).changed) return;
+    const { changed } = this.applyWrite(key, decide);
+    if (!changed) return;
     this.#changed ??= new Map();
     this.#changed.set(key, this.changes[this.changes.length - 1]);
   }
@@ -118,18 +127,19 @@ class WriteDraft implements Draft {
     const decision = decide(current, this);
     if (decision.action === "none" || (decision.action === "delete" && current === undefined))
       return { changed: false, entry: current, previous: current, revision: this.revision };
+
     const revision = this.revision + this.changes.length + 1;
     const entry = new StoredEntry(key, revision, current?.created ?? revision, decision.encode(revision));
     this.changes.push(new ChangeEvent(decision.action, entry, current));
     return { changed: true, entry, previous: current, revision };
   }
 
+  /** Returns the keys with this prefix that this write, or an earlier write of the batch, has changed. */
   #changedUnder(prefix: string): ReadonlySet<string> {
     const changedKeys = this.latest.changedKeysOfResource(prefix);
     if (!changedKeys && this.changes.length === 0) return NO_KEYS;
-    return new Set(
-      [...(changedKeys ?? []), ...this.changes.map(({ key }) => key)].filter((key) => key.startsWith(prefix)),
-    );
+    const candidates = [...(changedKeys ?? []), ...this.changes.map(({ key }) => key)];
+    return new Set(candidates.filter((key) => key.startsWith(prefix)));
   }
 
   #lookup(key: string): KeyValue | undefined {

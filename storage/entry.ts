@@ -16,6 +16,7 @@ const MAX_SHRINK_BYTES = 64 * 1024;
 export class StoredEntry implements KeyValue {
   /** The cached parsed object, which is opaque to the store. */
   memo: unknown;
+  /** Whether the entry is rarely read, so that its parsed object is not worth keeping in place of its bytes. */
   readonly seldomRead: boolean;
   /**
    * For an entry whose value is in a pack (`EntryBytes`), `#size` and `#created` are loaded on first use, and are 0
@@ -42,15 +43,18 @@ export class StoredEntry implements KeyValue {
       this.moveTo(content);
       return;
     }
+
     const { bytes, memo, seldomRead = false, form } = content;
     this.#size = Buffer.byteLength(bytes);
     // Store non-ASCII values as a Buffer, because V8 may use two bytes per character for such strings.
-    this.#bytes = this.#size === bytes.length ? bytes : Buffer.from(bytes as string);
+    const isBufferOrAscii = this.#size === bytes.length;
+    this.#bytes = isBufferOrAscii ? bytes : Buffer.from(bytes as string);
     this.#memoFormat = form;
     this.memo = memo;
     this.seldomRead = seldomRead;
   }
 
+  /** The revision at which the key was created. */
   get created(): number {
     this.#created ||= this.#pack?.createRevisionAt?.(this.#index) ?? 0;
     return this.#created;
@@ -116,6 +120,7 @@ export class StoredEntry implements KeyValue {
    */
   loadFromDisk(): void {
     if (!this.isOnDisk) return;
+    // Both getters read from the pack, so call them before replacing it.
     const { bytes, created } = this;
     this.#created = created;
     this.#size = bytes.length;

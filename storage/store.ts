@@ -48,6 +48,7 @@ export interface MemoFormat {
 export interface EncodedValue {
   /** The value to store. A string is stored as UTF-8. */
   readonly bytes: Buffer | string;
+  /** The parsed form of `bytes`, if the writer has it. */
   readonly memo?: unknown;
   /** Serializes `memo`, which lets the store drop the bytes. */
   readonly form?: MemoFormat;

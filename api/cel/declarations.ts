@@ -20,16 +20,24 @@ const NUMBERS = ["int", "uint", "double"];
 const signaturesFor = (types: readonly string[], signature: (t: string) => string): string =>
   types.map(signature).join(" | ");
 
+/** Declares several functions with the same signature. */
+const withSignature = (names: readonly string[], signature: string): Record<string, string> =>
+  Object.fromEntries(names.map((name) => [name, signature]));
+
 const COMPARISON = [
   "(bool, bool) -> bool",
-  ...["int", "uint", "double"].flatMap((a) => NUMBERS.map((b) => `(${a}, ${b}) -> bool`)),
+  ...NUMBERS.flatMap((a) => NUMBERS.map((b) => `(${a}, ${b}) -> bool`)),
   ...["string", "bytes", "timestamp", "duration"].map((t) => `(${t}, ${t}) -> bool`),
 ].join(" | ");
 
-/** Returns the signatures of a getter such as `getHours`, whose optional argument is a time zone. */
-const timeGetterSignatures = (acceptsDuration: boolean): string =>
-  `.(timestamp) -> int | .(timestamp, string) -> int${acceptsDuration ? " | .(duration) -> int" : ""}`;
+/** The signatures of a getter such as `getMonth`. The optional argument is a time zone. */
+const TIMESTAMP_GETTER = ".(timestamp) -> int | .(timestamp, string) -> int";
+const TIMESTAMP_OR_DURATION_GETTER = `${TIMESTAMP_GETTER} | .(duration) -> int`;
 
+/**
+ * In the name of an operator, `_` stands for an operand. Names with `@` are internal, and cannot be written in an
+ * expression.
+ */
 const LANGUAGE: Readonly<Record<string, string>> = {
   "!_": "(bool) -> bool",
   "-_": "(double) -> double | (int) -> int",
@@ -72,16 +80,16 @@ const LANGUAGE: Readonly<Record<string, string>> = {
   endsWith: ".(string, string) -> bool",
   startsWith: ".(string, string) -> bool",
   matches: "(string, string) -> bool | .(string, string) -> bool",
-  getDate: timeGetterSignatures(false),
-  getDayOfMonth: timeGetterSignatures(false),
-  getDayOfWeek: timeGetterSignatures(false),
-  getDayOfYear: timeGetterSignatures(false),
-  getFullYear: timeGetterSignatures(false),
-  getHours: timeGetterSignatures(true),
-  getMilliseconds: timeGetterSignatures(true),
-  getMinutes: timeGetterSignatures(true),
-  getMonth: timeGetterSignatures(false),
-  getSeconds: timeGetterSignatures(true),
+  getDate: TIMESTAMP_GETTER,
+  getDayOfMonth: TIMESTAMP_GETTER,
+  getDayOfWeek: TIMESTAMP_GETTER,
+  getDayOfYear: TIMESTAMP_GETTER,
+  getFullYear: TIMESTAMP_GETTER,
+  getHours: TIMESTAMP_OR_DURATION_GETTER,
+  getMilliseconds: TIMESTAMP_OR_DURATION_GETTER,
+  getMinutes: TIMESTAMP_OR_DURATION_GETTER,
+  getMonth: TIMESTAMP_GETTER,
+  getSeconds: TIMESTAMP_OR_DURATION_GETTER,
 };
 
 const OPTIONALS: Readonly<Record<string, string>> = {
@@ -143,6 +151,12 @@ const FORMATS = [
   "dns1123LabelPrefix",
   "dns1123SubdomainPrefix",
   "dns1035LabelPrefix",
+  "uri",
+  "uuid",
+  "byte",
+  "date",
+  "datetime",
+  "labelValue",
 ];
 
 const VALUES: Readonly<Record<string, string>> = {
@@ -164,15 +178,11 @@ const VALUES: Readonly<Record<string, string>> = {
   patch: `.(${SEMVER}) -> int`,
   isURL: "(string) -> bool",
   url: "(string) -> kubernetes.URL",
-  ...Object.fromEntries(
-    ["Scheme", "Host", "Hostname", "Port", "EscapedPath"].map((part) => [`get${part}`, ".(kubernetes.URL) -> string"]),
-  ),
+  ...withSignature(["getScheme", "getHost", "getHostname", "getPort", "getEscapedPath"], ".(kubernetes.URL) -> string"),
   getQuery: ".(kubernetes.URL) -> map(string, list(string))",
-  ...Object.fromEntries(
-    [...FORMATS, "uri", "uuid", "byte", "date", "datetime", "labelValue"].map((f) => [
-      `format.${f}`,
-      "() -> kubernetes.NamedFormat",
-    ]),
+  ...withSignature(
+    FORMATS.map((name) => `format.${name}`),
+    "() -> kubernetes.NamedFormat",
   ),
   "format.named": "(string) -> optional_type(kubernetes.NamedFormat)",
   validate: ".(kubernetes.NamedFormat, string) -> optional_type(list(string))",
@@ -180,11 +190,9 @@ const VALUES: Readonly<Record<string, string>> = {
   "ip.isCanonical": "(string) -> bool",
   isIP: "(string) -> bool",
   family: ".(net.IP) -> int",
-  ...Object.fromEntries(
-    ["isGlobalUnicast", "isLinkLocalMulticast", "isLinkLocalUnicast", "isLoopback", "isUnspecified"].map((f) => [
-      f,
-      ".(net.IP) -> bool",
-    ]),
+  ...withSignature(
+    ["isGlobalUnicast", "isLinkLocalMulticast", "isLinkLocalUnicast", "isLoopback", "isUnspecified"],
+    ".(net.IP) -> bool",
   ),
   cidr: "(string) -> net.CIDR",
   isCIDR: "(string) -> bool",
@@ -200,11 +208,9 @@ const ACCESS: Readonly<Record<string, string>> = {
   group: `.(${AUTHORIZATION}.Authorizer, string) -> ${AUTHORIZATION}.GroupCheck`,
   serviceAccount: `.(${AUTHORIZATION}.Authorizer, string, string) -> ${AUTHORIZATION}.Authorizer`,
   resource: `.(${AUTHORIZATION}.GroupCheck, string) -> ${AUTHORIZATION}.ResourceCheck`,
-  ...Object.fromEntries(
-    ["subresource", "namespace", "name", "fieldSelector", "labelSelector"].map((f) => [
-      f,
-      `.(${AUTHORIZATION}.ResourceCheck, string) -> ${AUTHORIZATION}.ResourceCheck`,
-    ]),
+  ...withSignature(
+    ["subresource", "namespace", "name", "fieldSelector", "labelSelector"],
+    `.(${AUTHORIZATION}.ResourceCheck, string) -> ${AUTHORIZATION}.ResourceCheck`,
   ),
   check: signaturesFor(
     ["PathCheck", "ResourceCheck"],
@@ -232,6 +238,7 @@ export function parseType(text: string): CelType {
     case "type":
       return typeType(params[0]);
     default:
+      // The only other type with a parameter is `optional_type`.
       return optionalType(params[0]);
   }
 }
@@ -255,10 +262,11 @@ function splitTypes(text: string): string[] {
 /** Parses a signature such as `.(string, int) -> string`. */
 function parseOverload(text: string): Overload {
   const member = text.startsWith(".");
-  const arrow = text.lastIndexOf(" -> ");
-  const args = splitTypes(text.slice(member ? ".(".length : "(".length, arrow - ")".length)).map(parseType);
+  const [head, resultText] = text.split(" -> ");
+  const argumentsText = head.slice(head.indexOf("(") + 1, head.lastIndexOf(")"));
+  const args = splitTypes(argumentsText).map(parseType);
   const params = [...new Set(text.match(/\b[A-Z]\b/g) ?? [])];
-  return { member, args, result: parseType(text.slice(arrow + " -> ".length)), params };
+  return { member, args, result: parseType(resultText), params };
 }
 
 const SIGNATURES = new Map(

@@ -48,6 +48,10 @@ interface CelSyntax {
 const PLAIN: CelSyntax = { macros: MACROS, trees: new AstCache() };
 const BINDING: CelSyntax = { macros: new Map([...MACROS, ...BIND_MACRO]), trees: new AstCache() };
 
+/** Parses the types of variables, or of a message's fields. */
+const parseTypes = (typeByName: Readonly<Record<string, string>>): Map<string, CelType> =>
+  new Map(Object.entries(typeByName).map(([name, type]) => [name, parseType(type)]));
+
 /** The environment in which expressions are compiled. It is cheap to make. */
 export class CelEnvironment {
   private readonly declarations: Declarations;
@@ -55,18 +59,15 @@ export class CelEnvironment {
 
   constructor(options: EnvironmentOptions) {
     const declaredTypes = new Map(
-      Object.entries(options.types ?? {}).map(([name, fields]) => [
-        name,
-        new Map(Object.entries(fields).map(([field, type]) => [field, parseType(type)])),
-      ]),
+      Object.entries(options.types ?? {}).map(([name, fields]) => [name, parseTypes(fields)]),
     );
     this.declarations = {
-      variables: new Map(Object.entries(options.variables).map(([name, type]) => [name, parseType(type)])),
+      variables: parseTypes(options.variables),
       types: (name) => {
         const fields = declaredTypes.get(name);
-        return fields
-          ? { field: (field) => fields.get(field) ?? fields.get(`__${field}__`) }
-          : options.dynamicTypes?.(name);
+        if (!fields) return options.dynamicTypes?.(name);
+        // A field whose name is a reserved word is declared in escaped form, such as `__namespace__`.
+        return { field: (field) => fields.get(field) ?? fields.get(`__${field}__`) };
       },
       patches: options.patches ?? false,
     };
@@ -85,12 +86,14 @@ export class CelEnvironment {
   }
 
   private compileText(expression: string): Compiled {
+    // `source` collects the errors of all phases, and its `toString` formats them.
     const source = new CelSource(expression);
     const { macros, trees } = this.syntax;
     const cached = trees.get(expression);
     const tree = cached ?? parse(source, macros);
     if (source.failed) return { error: source.toString() };
     if (!cached) trees.set(expression, tree);
+
     const checker = new Checker(this.declarations, source);
     const type = checker.run(tree);
     if (!source.failed) validateLiterals(tree, checker, source);

@@ -13,8 +13,13 @@ interface MacroCall {
   readonly args: readonly Expr[];
 }
 
+interface MacroError {
+  readonly offset: number;
+  readonly error: string;
+}
+
 /** The result of a macro; undefined when the call does not match it. */
-type MacroExpansion = Expr | { readonly offset: number; readonly error: string } | undefined;
+type MacroExpansion = Expr | MacroError | undefined;
 
 /** Macros keyed by `name/argumentCount/isMethod`. */
 export type MacroSet = ReadonlyMap<string, (call: MacroCall) => MacroExpansion>;
@@ -31,9 +36,12 @@ interface MacroLoop {
   readonly range: Expr;
   readonly vars: readonly string[];
   readonly init: Expr;
+  /** The loop ends early when this is false. */
   readonly condition: Expr;
   readonly step: Expr;
+  /** The value of the whole loop, which is evaluated at its end. */
   readonly result: Expr;
+  /** The name of the accumulator variable. Defaults to ACCUMULATOR. */
   readonly accu?: string;
 }
 
@@ -52,6 +60,7 @@ class Builder {
     value,
   });
   list = (...elements: Expr[]): Expr => ({ kind: "list", offset: this.offset, elements, optional: new Set() });
+  /** Calls a function or an operator. In an operator's name, such as `_?_:_`, each `_` stands for an operand. */
   call = (name: string, ...args: Expr[]): Expr => ({ kind: "call", offset: this.offset, name, args });
   method = (name: string, target: Expr, ...args: Expr[]): Expr => ({
     kind: "call",
@@ -131,34 +140,42 @@ function buildCollectingLoop(
   return builder.loop({ ...loop, condition: builder.literal("bool", true), step, result: builder.accu() });
 }
 
+/** Builds a loop that collects the values of `element` in a list. */
+function buildListLoop(
+  builder: Builder,
+  range: Expr,
+  vars: readonly string[],
+  element: Expr,
+  filter: Expr | undefined,
+): Expr {
+  const append = builder.call("_+_", builder.accu(), builder.list(element));
+  return buildCollectingLoop(builder, { range, vars, init: builder.list() }, append, filter);
+}
+
+const reservedNameError = (name: string, offset: number): MacroError | undefined =>
+  RESERVED_ACCUMULATORS.has(name) ? { offset, error: "iteration variable overwrites accumulator variable" } : undefined;
+
 /**
  * Returns the name of a loop variable. Returns an error if the name is reserved, or one with `message` if `expr` is not
  * an identifier.
  */
-function loopVariableName(expr: Expr, message: string): string | { readonly offset: number; readonly error: string } {
+function loopVariableName(expr: Expr, message: string): string | MacroError {
   if (expr.kind !== "ident") return { offset: expr.offset, error: message };
-  return RESERVED_ACCUMULATORS.has(expr.name)
-    ? { offset: expr.offset, error: "iteration variable overwrites accumulator variable" }
-    : expr.name;
+  return reservedNameError(expr.name, expr.offset) ?? expr.name;
 }
 
-function loopVariableNames(a: Expr, b: Expr): string[] | { readonly offset: number; readonly error: string } {
-  for (const expr of [a, b])
-    if (expr.kind !== "ident") return { offset: expr.offset, error: "argument must be a simple name" };
-  const [first, second] = [a, b].map((expr) => (expr as { name: string }).name) as [string, string];
-  if (first === second) return { offset: b.offset, error: `duplicate variable name: ${first}` };
-  for (const expr of [a, b]) {
-    // Only the check for reserved names can fail here, so no message for non-identifiers is needed.
-    const name = loopVariableName(expr, "");
-    if (typeof name !== "string") return name;
-  }
-  return [first, second];
+function loopVariableNames(first: Expr, second: Expr): string[] | MacroError {
+  if (first.kind !== "ident") return { offset: first.offset, error: "argument must be a simple name" };
+  if (second.kind !== "ident") return { offset: second.offset, error: "argument must be a simple name" };
+  if (first.name === second.name) return { offset: second.offset, error: `duplicate variable name: ${first.name}` };
+  const error = reservedNameError(first.name, first.offset) ?? reservedNameError(second.name, second.offset);
+  return error ?? [first.name, second.name];
 }
 
-const isError = (
-  x: string | string[] | { readonly error: string },
-): x is { readonly offset: number; readonly error: string } => typeof x !== "string" && !Array.isArray(x);
+const isError = (result: string | string[] | MacroError): result is MacroError =>
+  typeof result !== "string" && !Array.isArray(result);
 
+/** Creates a macro such as `list.all(item, predicate)`. */
 function oneVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const name = loopVariableName(args[0], "argument must be a simple name");
@@ -166,6 +183,7 @@ function oneVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => Macr
   };
 }
 
+/** Creates a macro such as `map.all(key, value, predicate)`. */
 function twoVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const names = loopVariableNames(args[0], args[1]);
@@ -173,32 +191,26 @@ function twoVariableQuantifier(kind: QuantifierMacro): (call: MacroCall) => Macr
   };
 }
 
+/** Expands `list.map(item, value)` and `list.map(item, filter, value)`. */
 function expandMap({ offset, target, args }: MacroCall): MacroExpansion {
   const name = loopVariableName(args[0], "argument is not an identifier");
   if (isError(name)) return name;
-  const builder = new Builder(offset);
   const filter = args.length === 3 ? args[1] : undefined;
-  return buildCollectingLoop(
-    builder,
-    { range: target as Expr, vars: [name], init: builder.list() },
-    builder.call("_+_", builder.accu(), builder.list(args[args.length - 1])),
-    filter,
-  );
+  const value = args[args.length - 1];
+  return buildListLoop(new Builder(offset), target as Expr, [name], value, filter);
 }
 
-function expandFilter({ offset, target, args }: MacroCall): MacroExpansion {
-  const name = loopVariableName(args[0], "argument is not an identifier");
+/** Expands `list.filter(item, predicate)`. */
+function expandFilter({ offset, target, args: [item, predicate] }: MacroCall): MacroExpansion {
+  const name = loopVariableName(item, "argument is not an identifier");
   if (isError(name)) return name;
-  const builder = new Builder(offset);
-  return buildCollectingLoop(
-    builder,
-    { range: target as Expr, vars: [name], init: builder.list() },
-    builder.call("_+_", builder.accu(), builder.list(args[0])),
-    args[1],
-  );
+  return buildListLoop(new Builder(offset), target as Expr, [name], item, predicate);
 }
 
-/** Creates the `transformList`, `transformMap` or `transformMapEntry` macro. */
+/**
+ * Creates the `transformList`, `transformMap` or `transformMapEntry` macro. Its arguments are two loop variables, an
+ * optional filter, and the value.
+ */
 function transformMacro(resultKind: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const names = loopVariableNames(args[0], args[1]);
@@ -206,13 +218,8 @@ function transformMacro(resultKind: "list" | "map" | "entry"): (call: MacroCall)
     const builder = new Builder(offset);
     const value = args[args.length - 1];
     const filter = args.length === 4 ? args[2] : undefined;
-    if (resultKind === "list")
-      return buildCollectingLoop(
-        builder,
-        { range: target as Expr, vars: names, init: builder.list() },
-        builder.call("_+_", builder.accu(), builder.list(value)),
-        filter,
-      );
+    if (resultKind === "list") return buildListLoop(builder, target as Expr, names, value, filter);
+
     const addElement =
       resultKind === "map"
         ? builder.call("cel.@mapInsert", builder.accu(), builder.ident(names[0]), value)
@@ -234,13 +241,13 @@ function expandHas({ offset, args }: MacroCall): MacroExpansion {
 }
 
 /** Creates the `optMap` or `optFlatMap` macro, which evaluates its expression only if the target has a value. */
-function optionalMapMacro(flat: boolean): (call: MacroCall) => MacroExpansion {
+function optionalMapMacro(macroName: "optMap" | "optFlatMap"): (call: MacroCall) => MacroExpansion {
   return ({ offset, target, args }) => {
     const [name, result] = args as [Expr, Expr];
     if (name.kind !== "ident")
       return {
         offset: name.offset,
-        error: `${flat ? "optFlatMap" : "optMap"}() variable name must be a simple identifier`,
+        error: `${macroName}() variable name must be a simple identifier`,
       };
     const builder = new Builder(offset);
     const present = builder.method("hasValue", target as Expr);
@@ -248,12 +255,13 @@ function optionalMapMacro(flat: boolean): (call: MacroCall) => MacroExpansion {
     return builder.call(
       "_?_:_",
       present,
-      flat ? bound : builder.call("optional.of", bound),
+      macroName === "optFlatMap" ? bound : builder.call("optional.of", bound),
       builder.call("optional.none"),
     );
   };
 }
 
+/** Expands `list.sortBy(item, key)`: binds the list to a name, maps it to its keys, and sorts it by those keys. */
 function expandSortBy({ offset, target, args }: MacroCall): MacroExpansion {
   const expr = target as Expr;
   if (!["list", "select", "ident", "comprehension", "call"].includes(expr.kind))
@@ -286,8 +294,8 @@ export const MACROS: MacroSet = new Map<string, (call: MacroCall) => MacroExpans
   ["map/2/true", expandMap],
   ["map/3/true", expandMap],
   ["filter/2/true", expandFilter],
-  ["optMap/2/true", optionalMapMacro(false)],
-  ["optFlatMap/2/true", optionalMapMacro(true)],
+  ["optMap/2/true", optionalMapMacro("optMap")],
+  ["optFlatMap/2/true", optionalMapMacro("optFlatMap")],
   ["all/3/true", twoVariableQuantifier("all")],
   ["exists/3/true", twoVariableQuantifier("exists")],
   ["existsOne/3/true", twoVariableQuantifier("exists_one")],

@@ -17,8 +17,10 @@ const union = (...symbols: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilo
  * sets.
  */
 const tokenSetCache = new Map<string, TokenSet>();
+/** The cache key of each set, for building the key of another set that includes it. */
 const setNames = new Map<TokenSet, string>();
 
+/** Returns the union of tokens and other sets. */
 export function tokenSet(...symbols: readonly GrammarSymbol[]): TokenSet {
   let name = "";
   for (const part of symbols) name += ` ${typeof part === "string" ? part : setNames.get(part)}`;
@@ -56,6 +58,7 @@ class ParseAborted extends Error {}
 const tokenOrder = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));
 const displayTokenKind = (type: CelTokenKind): string => {
   if (type === "EOF") return "<EOF>";
+  // Named kinds, such as IDENTIFIER, are not quoted.
   return /^[A-Z]/.test(type) ? type : `'${type}'`;
 };
 const quoted = (text: string): string =>
@@ -67,12 +70,14 @@ function formatTokenSet(set: ReadonlySet<CelTokenKind>): string {
   return names.length === 1 ? names[0] : `{${names.join(", ")}}`;
 }
 
+/** The parser's base class, which reads tokens and recovers from syntax errors. */
 export class Recovery {
   private index = 0;
   /** For each active rule, the tokens that may come after it. */
   private readonly follows: TokenSet[] = [];
   /** For each active rule, its name and the state that it was called from. */
   private readonly callers: [name: string, state: number][] = [];
+  /** How deeply each rule is currently nested in itself, by rule name. */
   private readonly depths = new Map<string, number>();
   /** The current grammar state. The number is only compared for equality. */
   protected state = 0;
@@ -102,6 +107,7 @@ export class Recovery {
     return this.token(lookahead).type;
   }
 
+  /** Returns an upcoming token without consuming it. A lookahead of 1 is the next token. */
   protected token(lookahead = 1): CelToken {
     return this.tokens[Math.min(this.index + lookahead - 1, this.tokens.length - 1)];
   }
@@ -164,7 +170,8 @@ export class Recovery {
       /^no viable alternative at input '.(true|false|null)'/,
       "mismatched input '$1' expecting IDENTIFIER",
     );
-    if (++this.syntaxErrorCount > MAX_SYNTAX_ERRORS) {
+    this.syntaxErrorCount++;
+    if (this.syntaxErrorCount > MAX_SYNTAX_ERRORS) {
       this.source.report(token.offset, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
       throw new ParseAborted(text);
     }
@@ -179,11 +186,15 @@ export class Recovery {
     const result = new Set(acceptedHere);
     // While the rule may end here ("epsilon"), replace that marker with the tokens that follow the rule, moving
     // outward.
-    for (let i = this.follows.length - 1; result.delete("epsilon") && i >= 0; i--)
+    for (let i = this.follows.length - 1; i >= 0 && result.has("epsilon"); i--) {
+      result.delete("epsilon");
       for (const type of this.follows[i]) result.add(type);
+    }
+    result.delete("epsilon");
     return result as Set<CelTokenKind>;
   }
 
+  /** Returns the tokens at which any of the active rules could resume. */
   private recoverySet(): Set<CelTokenKind> {
     const result = union(...this.follows);
     result.delete("epsilon");
@@ -198,7 +209,8 @@ export class Recovery {
   }
 
   private countRecovery(): void {
-    if (this.recoveryCount++ < MAX_RECOVERIES) return;
+    this.recoveryCount++;
+    if (this.recoveryCount <= MAX_RECOVERIES) return;
     const text = `error recovery attempt limit exceeded: ${MAX_RECOVERIES}`;
     this.reportSyntaxError(this.token(), text);
     throw new ParseAborted(text);
@@ -254,6 +266,7 @@ export class Recovery {
    */
   protected noViableAlternative(lookahead: number): Mismatch {
     const last = this.token(lookahead);
+    // Offsets count code points. The quoted input omits the characters that the lexer dropped.
     const input =
       this.peek() === "EOF"
         ? "<EOF>"
@@ -271,7 +284,10 @@ export class Recovery {
     if (kind === "loopBack") {
       this.reportUnwantedToken(acceptedHere);
       this.skipTo(new Set([...this.expectedTokens(acceptedHere), ...this.recoverySet()]));
-    } else if (!this.singleTokenDeletion(acceptedHere)) throw this.mismatch(acceptedHere);
+      return;
+    }
+    const hasRecovered = this.singleTokenDeletion(acceptedHere);
+    if (!hasRecovered) throw this.mismatch(acceptedHere);
   }
 
   /**
@@ -287,6 +303,7 @@ export class Recovery {
       this.consume();
       return token;
     }
+
     this.countRecovery();
     const acceptedHere = tokenSet(type);
     if (this.singleTokenDeletion(acceptedHere)) {
@@ -295,6 +312,12 @@ export class Recovery {
       return found;
     }
     if (!this.expectedTokens(after).has(this.peek())) throw this.mismatch(acceptedHere);
+    return this.insertMissingToken(type, acceptedHere);
+  }
+
+  /** Reports that a token is missing before the next one, and returns a synthetic token in its place. */
+  private insertMissingToken(type: CelTokenKind, acceptedHere: TokenSet): CelToken {
+    const token = this.token();
     if (!this.isRecovering) {
       this.isRecovering = true;
       this.reportSyntaxError(

@@ -4,8 +4,8 @@ import type { InformerHandler } from "../client.js";
 import { IndexedInformer, type InformerChange } from "../indexed-informer.js";
 
 /**
- * Whether a resourceVersion is later than another. Both are decimal numbers, so the longer one is greater. Source: apimachinery pkg/util/resourceversion
- * CompareResourceVersion.
+ * Whether a resourceVersion is later than another. Both are decimal numbers, so the longer one is greater. Source:
+ * apimachinery pkg/util/resourceversion CompareResourceVersion.
  */
 export const isNewerResourceVersion = (version = "", than = ""): boolean =>
   version.length === than.length ? version > than : version.length > than.length;
@@ -23,8 +23,9 @@ const NONE: readonly ApiObject[] = [];
 export class RemoteInformer extends IndexedInformer {
   /** The cached objects by namespace and name. Cluster-scoped objects use the namespace "". */
   readonly #objects = new Map<string, Map<string, ApiObject>>();
-  /** Caches sorted list results until an object in their scope changes. */
+  /** The sorted objects of each namespace. An entry is dropped when an object in that namespace changes. */
   readonly #listCache = new Map<string, readonly ApiObject[]>();
+  /** The sorted objects of all namespaces, until any object changes. */
   #all: readonly ApiObject[] | undefined;
 
   constructor(protected readonly resource: string) {
@@ -56,7 +57,9 @@ export class RemoteInformer extends IndexedInformer {
   }
 
   protected *entries(): Generator<[string, ApiObject]> {
-    for (const byName of this.#objects.values()) for (const object of byName.values()) yield [keyOf(object), object];
+    for (const byName of this.#objects.values()) {
+      for (const object of byName.values()) yield [keyOf(object), object];
+    }
   }
 
   /**
@@ -65,7 +68,9 @@ export class RemoteInformer extends IndexedInformer {
    */
   handle(handler: InformerHandler<ApiObject>): () => void {
     this.handlers.add(handler);
-    if (handler.add) for (const object of this.list()) handler.add(object);
+    if (handler.add) {
+      for (const object of this.list()) handler.add(object);
+    }
     return () => this.handlers.delete(handler);
   }
 
@@ -77,9 +82,11 @@ export class RemoteInformer extends IndexedInformer {
     const oldVersion = resourceVersionOf(before);
     const supersedesCached = isReset ? newVersion !== oldVersion : isNewerResourceVersion(newVersion, oldVersion);
     if (before && !supersedesCached) return;
-    // the object was recreated, and the watch missed its deletion
-    if (before && before.metadata.uid !== uid) this.#drop(before);
-    this.#store(object, before?.metadata.uid === uid ? before : undefined);
+
+    // A different UID means that the object was recreated, and that the watch missed its deletion.
+    const wasRecreated = before !== undefined && before.metadata.uid !== uid;
+    if (wasRecreated) this.#drop(before);
+    this.#store(object, wasRecreated ? undefined : before);
   }
 
   /** Removes a deleted or no longer selected object, given its final state. */
@@ -96,10 +103,17 @@ export class RemoteInformer extends IndexedInformer {
    */
   replace(namespace: string, objects: readonly ApiObject[], version: string, isReset: boolean): void {
     const listedKeys = new Set(objects.map(keyOf));
-    for (const cached of this.list(namespace))
-      if (!listedKeys.has(keyOf(cached)) && (isReset || !isNewerResourceVersion(resourceVersionOf(cached), version)))
-        this.#drop(cached);
+    for (const cached of this.list(namespace)) {
+      if (listedKeys.has(keyOf(cached))) continue;
+      const isNewerThanList = !isReset && isNewerResourceVersion(resourceVersionOf(cached), version);
+      if (!isNewerThanList) this.#drop(cached);
+    }
     for (const object of objects) this.put(object, isReset);
+  }
+
+  /** Removes the cached objects of a namespace ("" for all), and reports them as deleted. */
+  clear(namespace: string): void {
+    for (const cached of this.list(namespace)) this.#drop(cached);
   }
 
   stop(): void {
@@ -109,7 +123,8 @@ export class RemoteInformer extends IndexedInformer {
   #store(object: ApiObject, before: ApiObject | undefined): void {
     const { namespace = "", name = "" } = object.metadata;
     const byName = this.#objects.get(namespace) ?? new Map<string, ApiObject>();
-    this.#objects.set(namespace, byName.set(name, object));
+    byName.set(name, object);
+    this.#objects.set(namespace, byName);
     this.#changed({ key: keyOf(object), before, object, isDeleted: false });
   }
 

@@ -24,6 +24,7 @@ export interface InformerSelection extends ClientListOptions {
 
 export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send" | "pause" | "random"> {
   readonly userAgent: string;
+  /** Called when a list or watch fails, before it is retried. */
   report(error: Error, ref: ResourceRef): void;
 }
 
@@ -40,6 +41,7 @@ const namespaceOf = ({ metadata }: ApiObject): string => metadata.namespace ?? "
 /** An informer and the reflectors that fill it. It has either a single reflector or one per needed namespace. */
 export class ReflectedInformer {
   readonly informer: RemoteInformer;
+  /** The reflectors by namespace. One that watches all namespaces has the key "". */
   readonly #reflectors = new Map<string, Reflector>();
   /** The informers that use this informer as their primary resource. See `InformerSelection.beside`. */
   readonly #dependents: ReflectedInformer[] = [];
@@ -75,15 +77,16 @@ export class ReflectedInformer {
   /** Caches the result of a write, which often arrives before its watch event. */
   cacheWriteResult(object: ApiObject): void {
     const { namespace = "", name = "", resourceVersion } = object.metadata;
-    const reflector = this.#reflectors.get(this.primary || this.selection.namespace ? namespace : "");
+    const watchesAllNamespaces = !this.primary && !this.selection.namespace;
+    const reflector = this.#reflectors.get(watchesAllNamespaces ? "" : namespace);
     // Skip the object if the watch has already reached its version. It may have been deleted since, and caching it
     // would bring it back.
     if (!reflector?.hasNotReached(resourceVersion)) return;
+
     // Only the server evaluates selectors. If the informer has a selector, an object is known to match only if it is
     // already cached.
-    const isSelected =
-      !(this.selection.fieldSelector || this.selection.labelSelector) ||
-      this.informer.get(namespace, name) !== undefined;
+    const hasSelector = Boolean(this.selection.fieldSelector || this.selection.labelSelector);
+    const isSelected = !hasSelector || this.informer.get(namespace, name) !== undefined;
     if (isSelected) this.informer.put(this.#transform(object));
   }
 
@@ -118,11 +121,10 @@ export class ReflectedInformer {
   async #openNamespacesOf(objects: readonly ApiObject[]): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
     const namespaces = new Set(objects.filter(counts).map(namespaceOf));
-    await Promise.all(
-      [...namespaces].map((namespace) =>
-        (this.#reflectors.get(namespace) ?? this.#startReflector(namespace)).synced.catch(() => {}),
-      ),
+    const reflectors = [...namespaces].map(
+      (namespace) => this.#reflectors.get(namespace) ?? this.#startReflector(namespace),
     );
+    await Promise.all(reflectors.map(({ synced }) => synced.catch(() => {})));
   }
 
   /** Stops watching a namespace some time after its last primary object is deleted. */
@@ -130,14 +132,15 @@ export class ReflectedInformer {
     const { counts = () => true } = this.selection.beside ?? {};
     const isNeeded = (): boolean => this.primary?.informer.list(namespace).some(counts) === true;
     if (!this.#reflectors.has(namespace) || this.#closing.has(namespace) || isNeeded()) return;
+
     const closing = new AbortController();
     this.#closing.set(namespace, closing);
     await this.options.pause(NAMESPACE_LINGER_MS, closing.signal);
     this.#closing.delete(namespace);
     if (closing.signal.aborted || isNeeded()) return;
+
     this.#reflectors.get(namespace)?.stop();
     this.#reflectors.delete(namespace);
-    // Remove the namespace's objects from the cache.
-    this.informer.replace(namespace, [], "", true);
+    this.informer.clear(namespace);
   }
 }

@@ -67,7 +67,7 @@ export class Reflector {
     this.synced = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
-    // avoids an unhandled rejection if no caller awaits it
+    // Avoid an unhandled rejection if no caller awaits `synced`.
     this.synced.catch(() => {});
     void this.#run();
   }
@@ -93,10 +93,13 @@ export class Reflector {
     while (!this.#isStopped) {
       this.#attemptAbort = new AbortController();
       try {
-        if (this.#mayHaveReset && this.#resumeVersion !== undefined && (await this.#hasServerReset()))
-          this.#resumeVersion = undefined;
+        if (this.#mayHaveReset && this.#resumeVersion !== undefined) {
+          const hasReset = await this.#hasServerReset();
+          if (hasReset) this.#resumeVersion = undefined;
+        }
         this.#mayHaveReset = false;
         this.#resumeVersion ??= await this.#list();
+
         const startTime = performance.now();
         const eventCount = await this.#watch(this.#resumeVersion);
         if (eventCount === 0 && performance.now() - startTime < VERY_SHORT_WATCH_MS) await this.#backOff();
@@ -109,12 +112,14 @@ export class Reflector {
   /** Handles a failed list or watch. The cache is kept, unless discovery confirms that the resource is not served. */
   async #handleFailure(error: Error): Promise<void> {
     const { informer, request, report } = this.options;
+    // An error without a status means that the connection broke.
     if (!hasServerStatus(error)) this.#mayHaveReset = true;
     else if (!TRANSIENT_STATUS_CODES.includes(error.code)) this.#resumeVersion = undefined;
+
     if (await this.#meansNotServed(error)) {
       this.#resumeVersion = undefined;
       // A resource that is not served has no objects, so empty the cache and count it as synced.
-      informer.replace(request.namespace, [], "", true);
+      informer.clear(request.namespace);
       this.#settle.resolve();
     } else if (!isExpired(error) && !this.#attemptAbort.signal.aborted) {
       report(error);
@@ -185,6 +190,7 @@ export class Reflector {
       signal: this.#attemptAbort.signal,
     });
     if (response.statusCode !== 200) throw errorFromResponse(await readResponse(response), { method: "GET", ref });
+
     let eventCount = 0;
     try {
       for await (const lines of readLineBatches(response)) {
@@ -193,6 +199,7 @@ export class Reflector {
       }
     } catch (error) {
       if (error instanceof ApiError) throw error;
+      // The connection broke, or delivered something other than watch events.
       this.#mayHaveReset = true;
     } finally {
       response.destroy();
@@ -206,7 +213,9 @@ export class Reflector {
       type,
       object: type === "ERROR" || type === "BOOKMARK" ? object : request.transform(object),
     }));
-    await prepare(events.flatMap(({ type, object }) => (type === "ADDED" || type === "MODIFIED" ? [object] : [])));
+    const addedOrModified = events.filter(({ type }) => type === "ADDED" || type === "MODIFIED");
+    await prepare(addedOrModified.map(({ object }) => object));
+
     for (const { type, object } of events) {
       if (this.#isStopped) return;
       if (type === "ERROR") throw new ApiError(object as unknown as Status);
@@ -241,12 +250,15 @@ function runHandlers(change: () => void): void {
 
 /** Yields the complete lines of a response in batches, as they arrive. */
 async function* readLineBatches(response: IncomingMessage): AsyncGenerator<readonly string[]> {
-  let parts: string[] = [];
-  for await (const part of response.setEncoding("utf8") as AsyncIterable<string>) {
-    const end = part.lastIndexOf("\n");
-    parts.push(end < 0 ? part : part.slice(0, end));
-    if (end < 0) continue;
-    yield parts.join("").split("\n").filter(Boolean);
-    parts = [part.slice(end + 1)];
+  let buffered: string[] = [];
+  for await (const chunk of response.setEncoding("utf8") as AsyncIterable<string>) {
+    const lastNewline = chunk.lastIndexOf("\n");
+    if (lastNewline < 0) {
+      buffered.push(chunk);
+      continue;
+    }
+    buffered.push(chunk.slice(0, lastNewline));
+    yield buffered.join("").split("\n").filter(Boolean);
+    buffered = [chunk.slice(lastNewline + 1)];
   }
 }

@@ -54,45 +54,65 @@ const KEEP_ALIVE_MS = 30_000;
 const TOKEN_RELOAD_MS = 60_000;
 const CERTIFICATE_RELOAD_MS = 1000;
 
-/** Creates the HTTP transport. `findProxy` is used if `access` specifies no proxy. */
-export function createTransport(
-  access: ServerAccess,
-  findProxy: FindProxy = proxyFromEnvironment(process.env),
-): RestTransport {
-  const { protocol, hostname, port, host, pathname } = new URL(access.url);
-  const target: Target = {
+function targetOf({ protocol, hostname, port }: URL): Target {
+  return {
     protocol: protocol as Target["protocol"],
+    // Remove the brackets around an IPv6 address.
     host: hostname.replace(/^\[|\]$/g, ""),
     port: Number(port) || (protocol === "https:" ? 443 : 80),
   };
-  const chooseProxy = (): URL | undefined => {
-    if (access.proxy === false) return undefined;
-    return access.proxy ? new URL(access.proxy) : findProxy(target);
-  };
-  const proxy = chooseProxy();
-  const getSecureContext = cachingSecureContext(access);
-  const getToken = cachingTokenSource(access);
-  const getCertificate = cachingCertificateLoader(access);
-  // Returns the current credential from the exec plugin or the certificate files.
-  const getCredential = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
+}
 
-  // Opens a TCP or TLS socket to the server or to a proxy. With `tunnel`, TLS runs over that existing socket.
-  const openSocket = async (
+function chooseProxy(access: ServerAccess, target: Target, findProxy: FindProxy): URL | undefined {
+  if (access.proxy === false) return undefined;
+  return access.proxy ? new URL(access.proxy) : findProxy(target);
+}
+
+/** Opens connections to the API server, directly or through a proxy. */
+class ApiServerDialer {
+  private readonly getSecureContext: (credential: ExecCredential | undefined) => SecureContext;
+
+  constructor(
+    private readonly access: ServerAccess,
+    private readonly target: Target,
+    private readonly proxy: URL | undefined,
+  ) {
+    this.getSecureContext = cachingSecureContext(access);
+  }
+
+  /** Connects to the server. With `forcesTunnel`, a proxy is asked for a tunnel even for plain HTTP. */
+  async connect(credential: ExecCredential | undefined, { forcesTunnel = false } = {}): Promise<Socket> {
+    const { target, proxy } = this;
+    const serverEndpoint = { host: target.host, port: target.port, isSecure: target.protocol === "https:" };
+    if (!proxy) return this.openSocket(serverEndpoint, credential);
+
+    const proxySocket = (await connectThrough(
+      proxy,
+      forcesTunnel ? { ...target, protocol: "https:" } : target,
+      (proxyEndpoint) => this.openSocket(proxyEndpoint, credential),
+    )) as Socket;
+    return serverEndpoint.isSecure ? this.openSocket(serverEndpoint, credential, proxySocket) : proxySocket;
+  }
+
+  /** Opens a TCP or TLS socket to the server or to a proxy. With `tunnel`, TLS runs over that existing socket. */
+  private async openSocket(
     { host: peerHost, port: peerPort, isSecure }: ProxyEndpoint,
     credential: ExecCredential | undefined,
     tunnel?: Socket,
-  ): Promise<Socket> => {
+  ): Promise<Socket> {
+    const { access } = this;
     const serverName = access.servername ?? peerHost;
     const socket = isSecure
       ? connectTls({
           ...(tunnel ? { socket: tunnel } : { host: peerHost, port: peerPort }),
-          secureContext: getSecureContext(credential),
+          secureContext: this.getSecureContext(credential),
           rejectUnauthorized: !access.insecure,
           servername: isIP(serverName) ? "" : serverName,
           checkServerIdentity: (_, certificate) => checkServerIdentity(serverName, certificate),
           ALPNProtocols: ["http/1.1"],
         })
       : connectTcp({ host: peerHost, port: peerPort });
+
     const timeoutError = Object.assign(new Error(`${peerHost}:${peerPort} does not answer`), { code: "ETIMEDOUT" });
     const timer = setTimeout(() => socket.destroy(timeoutError), DIAL_TIMEOUT_MS);
     try {
@@ -101,62 +121,79 @@ export function createTransport(
     } finally {
       clearTimeout(timer);
     }
+  }
+}
+
+function authenticationHeaders(access: ServerAccess, token: string | undefined): RemoteHeaders {
+  const { username, password } = access.login ?? {};
+  return {
+    ...(token && { authorization: `Bearer ${token}` }),
+    ...(access.login && { authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` }),
+    ...(access.as && impersonationHeaders(access.as)),
   };
-  /** Opens a socket. `isTunnel` forces a proxy tunnel even for plain HTTP. */
-  const connect = async (credential: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
-    const serverEndpoint = { host: target.host, port: target.port, isSecure: protocol === "https:" };
-    if (!proxy) return openSocket(serverEndpoint, credential);
-    const proxySocket = (await connectThrough(
-      proxy,
-      isTunnel ? { ...target, protocol: "https:" } : target,
-      (proxyEndpoint) => openSocket(proxyEndpoint, credential),
-    )) as Socket;
-    return serverEndpoint.isSecure ? openSocket(serverEndpoint, credential, proxySocket) : proxySocket;
-  };
+}
+
+/** Sends a request, and resolves when the response headers arrive. `serverUrl` is only for the error message. */
+function sendRequest(
+  agent: CertificateAgent,
+  serverUrl: string,
+  options: AgentRequestOptions,
+  { body, signal }: Pick<TransportRequestOptions, "body" | "signal">,
+): Promise<IncomingMessage> {
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    const clientRequest = request({ agent, ...options }, resolve);
+    const fail = (error: Error): void => {
+      // Reject immediately, because a request that is still connecting emits its error only when the attempt ends.
+      reject(error);
+      clientRequest.destroy(error);
+    };
+    const abort = (): void => fail(signal?.reason);
+    const timeOut = (): void => {
+      // If this connection is dead, the idle ones probably are too, so close them. Source: cmd/kubelet/app/server.go,
+      // OnHeartbeatFailure
+      agent.closeIdle();
+      fail(new Error(`${serverUrl} does not answer`));
+    };
+
+    // This timer covers the time to connect. Node's own timeout starts only once the request has a socket.
+    const timer = options.timeout ? setTimeout(timeOut, options.timeout) : undefined;
+    signal?.addEventListener("abort", abort);
+    clientRequest.on("timeout", timeOut).on("error", reject);
+    clientRequest.on("response", () => clearTimeout(timer));
+    clientRequest.on("close", () => {
+      clearTimeout(timer);
+      signal?.removeEventListener("abort", abort);
+    });
+    clientRequest.end(body);
+  });
+}
+
+/** Creates the HTTP transport. `findProxy` is used if `access` specifies no proxy. */
+export function createTransport(
+  access: ServerAccess,
+  findProxy: FindProxy = proxyFromEnvironment(process.env),
+): RestTransport {
+  const url = new URL(access.url);
+  const target = targetOf(url);
+  const proxy = chooseProxy(access, target, findProxy);
+  const dialer = new ApiServerDialer(access, target, proxy);
+  const agent = new CertificateAgent((credential) => dialer.connect(credential));
+
+  const getToken = cachingTokenSource(access);
+  const getCertificate = cachingCertificateLoader(access);
+  // Returns the current credential from the exec plugin or the certificate files.
+  const getCredential = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
   const headersFor = async (credential: ExecCredential | undefined): Promise<RemoteHeaders> => {
     const token = (await getToken()) ?? credential?.token;
-    const { username, password } = access.login ?? {};
-    return {
-      ...(token && { authorization: `Bearer ${token}` }),
-      ...(access.login && { authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` }),
-      ...(access.as && impersonationHeaders(access.as)),
-    };
+    return authenticationHeaders(access, token);
   };
 
-  const agent = new CertificateAgent((credential) => connect(credential));
+  // A proxy that forwards requests, instead of tunnelling them, needs the whole URL in the request line.
   const usesAbsoluteUrl = isForwarded(proxy, target);
+  const { protocol, host, pathname } = url;
   const prefix = (usesAbsoluteUrl ? `${protocol}//${host}` : "") + pathname.replace(/\/$/, "");
-  const send = (
-    options: AgentRequestOptions,
-    body: string | undefined,
-    signal: AbortSignal | undefined,
-  ): Promise<IncomingMessage> =>
-    new Promise((resolve, reject) => {
-      signal?.throwIfAborted();
-      const clientRequest = request(options, resolve);
-      const fail = (error: Error): void => {
-        // Reject immediately, because a request that is still connecting emits its error only when the attempt ends.
-        reject(error);
-        clientRequest.destroy(error);
-      };
-      const abort = (): void => fail(signal?.reason);
-      const timeOut = (): void => {
-        // If this connection is dead, the idle ones probably are too, so close them. Source: cmd/kubelet/app/server.go,
-        // OnHeartbeatFailure
-        agent.closeIdle();
-        fail(new Error(`${access.url} does not answer`));
-      };
-      // Node's own timeout starts only once the request has a socket
-      const timer = options.timeout ? setTimeout(timeOut, options.timeout) : undefined;
-      signal?.addEventListener("abort", abort);
-      clientRequest.on("timeout", timeOut).on("error", reject);
-      clientRequest.on("response", () => clearTimeout(timer));
-      clientRequest.on("close", () => {
-        clearTimeout(timer);
-        signal?.removeEventListener("abort", abort);
-      });
-      clientRequest.end(body);
-    });
+
   return {
     url: access.url,
     async request(method, path, { headers, body, timeoutMs, signal } = {}) {
@@ -172,19 +209,18 @@ export function createTransport(
         ...(usesAbsoluteUrl && proxy && proxyHeaders(proxy)),
       };
       const options: AgentRequestOptions = {
-        agent,
         issued: credential,
         method,
         path: prefix + path,
         headers: allHeaders,
         timeout: timeoutMs,
       };
-      const response = await send(options, body, signal);
+      const response = await sendRequest(agent, access.url, options, { body, signal });
       // Renew the credentials for the next request. If renewal fails, that request reports the error.
       if (response.statusCode === 401 && credential) await access.plugin?.reportRejected(credential).catch(() => {});
       return response;
     },
-    connect: async () => connect(await getCredential(), true),
+    connect: async () => dialer.connect(await getCredential(), { forcesTunnel: true }),
     headers: async () => headersFor(await access.plugin?.getCredential()),
     close: () => agent.destroy(),
   };
@@ -227,7 +263,7 @@ function cachingSecureContext({ ca, cert, key }: ServerAccess): (issued: ExecCre
     if (last && last.cert === issued?.cert) return last.context;
     if (ca && !ca.includes("-----BEGIN CERTIFICATE-----"))
       throw new Error("unable to load root certificates: unable to parse bytes as PEM block");
-    // like Go, this trusts the given certificates even if they are not certificate authorities
+    // Like Go, trust the given certificates even if they are not certificate authorities (`allowPartialTrustChain`).
     const context = createSecureContext({
       ca,
       cert: issued?.cert ?? cert,
@@ -247,7 +283,8 @@ function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<s
   let reloadAt = 0;
   return async () => {
     if (!tokenFile || performance.now() < reloadAt) return cached;
-    cached = (await readFile(tokenFile, "utf8").catch(() => "")).trim() || cached;
+    const contents = await readFile(tokenFile, "utf8").catch(() => "");
+    cached = contents.trim() || cached;
     reloadAt = performance.now() + TOKEN_RELOAD_MS;
     return cached;
   };

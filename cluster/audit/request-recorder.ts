@@ -52,12 +52,15 @@ export interface RequestRecorder extends RecordedRequests {
 }
 
 const DEFAULT_KEEP = 10_000;
+
 interface AuditSources {
   /** Receives all requests, including those of built-in controllers. */
   readonly all: AuditBroadcaster;
+  /** Receives only the requests of clients. */
   readonly externalAudit: AuditBroadcaster;
 }
 
+/** Creates `cluster.requests`. If `settings` is false, recording starts only when `clear` is called. */
 export function recordRequests(
   settings: RequestRecordingOptions | false,
   kinds: KindCatalogue,
@@ -70,17 +73,20 @@ export function recordRequests(
     omitStages: ["RequestReceived"],
     rules: [{ level: objects ? "Request" : "Metadata", resources: [{ group: "*" }] }],
   };
+
   let recording = false;
   const startRecording = (): void => {
-    if (!recording)
-      (controllers ? all : externalAudit).subscribe({
-        ...createAuditSink(policy, now, [(event) => recentRequests.add(event)]),
-        readsLazily: true,
-        wantsDiagnosis: true,
-      });
+    if (recording) return;
+    const source = controllers ? all : externalAudit;
+    source.subscribe({
+      ...createAuditSink(policy, now, [(event) => recentRequests.add(event)]),
+      readsLazily: true,
+      wantsDiagnosis: true,
+    });
     recording = true;
   };
   if (settings !== false) startRecording();
+
   const queryRequests = (selection: RequestSelection = {}): AuditEvent[] => {
     if (!recording)
       throw badRequest(

@@ -41,10 +41,12 @@ export type WaitCondition =
   | `condition=${string}`;
 
 const notYet = (because: string): WaitVerdict => ({ because });
-const findCondition = ({ status }: ConventionalObject, type: string): Partial<Condition> | undefined =>
-  (Array.isArray(status?.conditions) ? (status.conditions as Partial<Condition>[]) : []).find(
-    (candidate) => candidate.type?.toLowerCase() === type.toLowerCase(),
-  );
+
+function findCondition({ status }: ConventionalObject, type: string): Partial<Condition> | undefined {
+  const conditions = Array.isArray(status?.conditions) ? (status.conditions as Partial<Condition>[]) : [];
+  return conditions.find((candidate) => candidate.type?.toLowerCase() === type.toLowerCase());
+}
+
 const describeCondition = ({ type, status, reason, message }: Partial<Condition>): string =>
   `${type} is ${status}${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
 
@@ -58,8 +60,8 @@ const conditionCheck =
     const found = findCondition(object, type);
     if (!found) return notYet(`it has no condition ${type}`);
     const { generation = 0 } = object.metadata;
-    if ((found.observedGeneration ?? object.status?.observedGeneration ?? generation) < generation)
-      return notYet(`${type} has not been updated since the object changed`);
+    const observedGeneration = found.observedGeneration ?? object.status?.observedGeneration ?? generation;
+    if (observedGeneration < generation) return notYet(`${type} has not been updated since the object changed`);
     return found.status?.toLowerCase() === status.toLowerCase() || notYet(describeCondition(found));
   };
 
@@ -78,6 +80,7 @@ const requireCurrentGeneration =
 
 const checkPodCount = (actual: number | undefined, desired: number, state: string): WaitVerdict =>
   (actual ?? 0) >= desired || notYet(`${actual ?? 0} of ${desired} pods are ${state}`);
+
 /** Returns the first failing verdict, or true if all pass. */
 const firstFailure = (...verdicts: readonly WaitVerdict[]): WaitVerdict =>
   verdicts.find((verdict) => verdict !== true) ?? true;
@@ -101,9 +104,8 @@ const checkStatefulSet = requireCurrentGeneration<StatefulSet>(
     if (ready !== true || spec.updateStrategy?.type === "OnDelete") return ready;
     const { partition = 0 } = spec.updateStrategy?.rollingUpdate ?? {};
     if (partition > 0) return checkPodCount(status.updatedReplicas, desired - partition, "updated");
-    return (
-      status.updateRevision === status.currentRevision || checkPodCount(status.updatedReplicas, desired, "updated")
-    );
+    if (status.updateRevision === status.currentRevision) return true;
+    return checkPodCount(status.updatedReplicas, desired, "updated");
   },
 );
 
@@ -122,10 +124,8 @@ const replicaCountCheck = (field: "readyReplicas" | "availableReplicas", state: 
 const checkJobComplete: WaitCheck<Job> = (job) => {
   const failed = findCondition(job, "Failed");
   if (failed?.status === "True") return { because: `it failed (${failed.reason}): ${failed.message}`, never: true };
-  const verdict = conditionCheck("Complete")(job);
-  return (
-    verdict === true || notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`)
-  );
+  if (conditionCheck("Complete")(job) === true) return true;
+  return notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`);
 };
 
 const checkJobFailed: WaitCheck = (job) =>
@@ -137,11 +137,9 @@ const checkJobFailed: WaitCheck = (job) =>
 const checkService: WaitCheck<Service> = ({ spec, status }) => {
   if (spec.type === "ExternalName" || spec.externalIPs?.length) return true;
   if (!spec.clusterIP) return notYet("it has no cluster IP");
-  return (
-    spec.type !== "LoadBalancer" ||
-    (status?.loadBalancer?.ingress?.length ?? 0) > 0 ||
-    notYet("its load balancer has no address")
-  );
+  if (spec.type === "LoadBalancer" && !status?.loadBalancer?.ingress?.length)
+    return notYet("its load balancer has no address");
+  return true;
 };
 
 const exists: WaitCheck = () => true;
@@ -154,7 +152,7 @@ const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, Wa
     complete: phaseCheck("Succeeded"),
     failed: phaseCheck("Failed"),
   },
-  Deployment: { ready: checkDeployment },
+  Deployment: { ready: checkDeployment, available: conditionCheck("Available") },
   StatefulSet: { ready: checkStatefulSet, available: replicaCountCheck("availableReplicas", "available") },
   DaemonSet: { ready: checkDaemonSet, available: checkDaemonSet },
   ReplicaSet: {
@@ -195,23 +193,20 @@ function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>>
   // Any generic state is allowed for a custom kind, because only its controller knows which conditions it sets.
   if (!kind.schema.builtIn) return GENERIC_CHECKS;
   const kindChecks = CHECKS_BY_KIND[kind.kind];
-  // an object without conditions, such as a ConfigMap, is ready when it exists
+  // An object without conditions, such as a ConfigMap, is ready as soon as it exists.
   if (!kindChecks) return { ready: exists, created, deleted };
-  return {
-    ...kindChecks,
-    ...(kind.kind === "Deployment" ? { available: GENERIC_CHECKS.available } : {}),
-    created,
-    deleted,
-  };
+  return { ...kindChecks, created, deleted };
 }
 
 /** Returns the check for a named state. Throws an error that lists the valid states if it is unknown. */
 export function createWaitCheck(kind: Kind, state: string): WaitCheck {
   const [head, type, status, ...rest] = state.split("=");
   if (head.toLowerCase() === "condition" && type && rest.length === 0) return conditionCheck(type, status);
+
   const checks = checksForKind(kind);
   const found = Object.hasOwn(checks, state.toLowerCase()) ? checks[state.toLowerCase()] : undefined;
   if (found) return found;
+
   const validStates = [...Object.keys(checks), "condition=TYPE"];
   throw badRequest(
     `cannot wait for a ${kind.kind} to be ${JSON.stringify(state)}. Use ${validStates.join(", ")}, or a predicate function.${didYouMean(state, validStates)}`,

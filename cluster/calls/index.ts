@@ -170,6 +170,7 @@ export function createClusterMethods(plane: ControlPlane, hostAccess = createHos
     idle: () => context.activity.idle(),
   };
   return {
+    // Both wrappers fail calls to a stopped cluster. `abortedByStop` also rejects as soon as shutdown begins.
     ...whileRunning(plane, {
       apply: createApplyCall(callContext),
       wait: createWaitCall(callContext),

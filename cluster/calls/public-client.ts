@@ -62,7 +62,9 @@ interface ForeignObjectWrites<T> {
 
 /** The type of `cluster.client`: a `Client` whose writes also accept the objects of @kubernetes/client-node. */
 export interface ClusterClient extends PublicClient {
-  /** Returns a client for one resource. */
+  /**
+   * Returns a client for one resource. Its writes accept other libraries' objects only if `T` is left at its default.
+   */
   resource<T extends KubeObject = KubeObject>(
     ref: ResourceRef,
   ): PublicResourceClient<T> & (KubeObject extends T ? ForeignObjectWrites<T> : unknown);
@@ -81,16 +83,23 @@ const OBJECT_ARGUMENT: Readonly<Record<string, number>> = {
 
 const PATCH_BODY_ARGUMENT = 3;
 
+/** Converts the object or patch among a method's arguments to plain JSON, in place. A patch given as bytes is kept. */
+function convertBodyArgument(methodName: string, args: unknown[]): void {
+  const index = OBJECT_ARGUMENT[methodName];
+  if (index !== undefined) {
+    args[index] = { metadata: {}, ...(toPlainJson(args[index]) as object) };
+  } else if (methodName === "patch" && !ArrayBuffer.isView(args[PATCH_BODY_ARGUMENT])) {
+    args[PATCH_BODY_ARGUMENT] = toPlainJson(args[PATCH_BODY_ARGUMENT]);
+  }
+}
+
 /** Creates `cluster.client`. Its methods can be destructured, as in `const { get } = client.resource(pods)`. */
 export function createPublicClient(client: Client, plane: Stoppable): ClusterClient {
   const resource = (ref: ResourceRef): object => {
     const methods = Object.entries(bindResource(client.resource(ref))).map(([name, method]) => [
       name,
       async (...args: unknown[]) => {
-        const index = OBJECT_ARGUMENT[name];
-        if (index !== undefined) args[index] = { metadata: {}, ...(toPlainJson(args[index]) as object) };
-        else if (name === "patch" && !ArrayBuffer.isView(args[PATCH_BODY_ARGUMENT]))
-          args[PATCH_BODY_ARGUMENT] = toPlainJson(args[PATCH_BODY_ARGUMENT]);
+        convertBodyArgument(name, args);
         return await guardCall(plane, () => method(...args));
       },
     ]);

@@ -8,6 +8,8 @@ import { createLogsCall } from "./logs.js";
 import type { ObjectTarget } from "./targets.js";
 import type { Explanation, Reason } from "./why.js";
 
+const MAX_NAMES_IN_HINT = 5;
+
 /**
  * Builds a hint for a missing object. If another namespace has an object of that name, the hint says so. Otherwise it
  * lists the objects of the same kind in the target's namespace.
@@ -15,15 +17,17 @@ import type { Explanation, Reason } from "./why.js";
 function notFoundHint({ informers }: CallContext, target: ObjectTarget): string {
   const { kind, namespace, name } = target;
   const candidates = informers.informer(kind).list();
-  const otherNamespace = candidates.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace)
-    ?.metadata.namespace;
+  const sameName = candidates.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace);
+  const otherNamespace = sameName?.metadata.namespace;
   if (otherNamespace) return `There is one in namespace ${otherNamespace}`;
+
   const siblingNames = candidates
     .filter(({ metadata }) => (metadata.namespace ?? "") === namespace)
     .map(({ metadata }) => metadata.name);
   if (siblingNames.length === 0)
     return `There is no ${kind.singular}${namespace ? ` in namespace ${namespace}` : ""} at all`;
-  return `Found: ${siblingNames.slice(0, 5).join(", ")}${siblingNames.length > 5 ? " …" : ""}`;
+  const ellipsis = siblingNames.length > MAX_NAMES_IN_HINT ? " …" : "";
+  return `Found: ${siblingNames.slice(0, MAX_NAMES_IN_HINT).join(", ")}${ellipsis}`;
 }
 
 /** Throws the error of a call, with a hint if the object does not exist. */
@@ -50,16 +54,15 @@ async function crashLogTail(context: CallContext, { reasons }: Explanation): Pro
   for (const { namespace = "", name } of blockingPods(reasons)) {
     const { initContainerStatuses = [], containerStatuses = [] } = pods.get(namespace, name)?.status ?? {};
     for (const { name: container, state, lastState } of [...initContainerStatuses, ...containerStatuses]) {
-      if (!(state?.terminated ?? lastState?.terminated)?.exitCode) continue;
-      const log = await createLogsCall(context)(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(
-        () => "",
-      );
-      if (log)
-        return `\nThe log of ${name} (${container}) ends with:${log
-          .trimEnd()
-          .split("\n")
-          .map((line) => `\n  ${oneLine(line)}`)
-          .join("")}`;
+      const lastExit = state?.terminated ?? lastState?.terminated;
+      if (!lastExit?.exitCode) continue;
+
+      const readLog = createLogsCall(context);
+      const log = await readLog(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(() => "");
+      if (!log) continue;
+      const lines = log.trimEnd().split("\n");
+      const indentedLog = lines.map((line) => `\n  ${oneLine(line)}`).join("");
+      return `\nThe log of ${name} (${container}) ends with:${indentedLog}`;
     }
   }
   return "";
@@ -70,7 +73,7 @@ export const explainObject = ({ why }: CallContext, { kind, namespace, name }: O
 
 /** Returns the explanation of `mockube why`, and the last log lines of a container that crashed. */
 export async function formatExplanation(context: CallContext, explanation: Explanation): Promise<string> {
-  // replace the suggested CLI command with the equivalent library method
+  // Replace the suggested CLI command with the library method. Appending `_000` turns seconds into milliseconds.
   const text = explanation.text.replace(
     / \(--clock manual\): mockube clock advance (\d+)s$/m,
     ": await cluster.time.advance($1_000)",

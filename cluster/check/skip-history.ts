@@ -17,7 +17,7 @@ import type { Skip } from "../../kubelet/logs/skipped.js";
 import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Authorizer } from "../../server/auth/authorizer.js";
 import { serviceAccountUser } from "../../server/auth/serviceaccounts/claims.js";
-import { containerField, helmHooksOf, isHelmTest, topWorkloadOf } from "./workloads.js";
+import { containerField, helmHooksOf, isHelmTest, type Subject, topWorkloadOf } from "./workloads.js";
 
 export interface SkippedContainer {
   /** The pod's workload, or the pod itself if it has none. */
@@ -60,7 +60,7 @@ export class SkipHistory implements SecretCreators, Controller {
 
   start(): ReturnType<Controller["start"]> {
     const { informers } = this.deps;
-    // a restore may have replaced the files
+    // Restoring a snapshot may have replaced the files.
     this.cache.clear();
     return stoppable(
       informers.informer(NAMESPACES).handle({ delete: (namespace) => this.remove(namespace) }, CHANGES_ONLY),
@@ -107,16 +107,25 @@ export class SkipHistory implements SecretCreators, Controller {
    */
   record(pod: Pod, container: string, skip: Skip): void {
     if (!isMainProcess(skip)) return;
+    const topWorkload = topWorkloadOf(this.deps.informers, pod);
+    if (helmHooksOf(topWorkload.object).length > 0) this.recordHook(pod, container, skip, topWorkload);
+    this.recordIfSecretCreator(pod, topWorkload.ref);
+  }
+
+  private recordHook(pod: Pod, container: string, skip: Skip, { ref: workload, object }: Subject): void {
     const { namespace = "", name = "" } = pod.metadata;
-    const { ref: workload, object } = topWorkloadOf(this.deps.informers, pod);
-    const { secretCreators, hooks } = this.forNamespace(namespace);
-    if (helmHooksOf(object).length > 0 && !hooks.some((hook) => hook.pod === name && hook.container === container)) {
-      const field = containerField(pod.spec, container);
-      const hook = { workload, pod: name, container, field, skip, isTest: isHelmTest(object) };
-      this.save(namespace, { hooks: [...hooks, hook].slice(-MAX_HOOK_CONTAINERS) });
-    }
-    if (secretCreators.length >= MAX_SECRET_CREATORS || secretCreators.some((known) => isSameObject(known, workload)))
-      return;
+    const { hooks } = this.forNamespace(namespace);
+    if (hooks.some((hook) => hook.pod === name && hook.container === container)) return;
+    const field = containerField(pod.spec, container);
+    const hook = { workload, pod: name, container, field, skip, isTest: isHelmTest(object) };
+    this.save(namespace, { hooks: [...hooks, hook].slice(-MAX_HOOK_CONTAINERS) });
+  }
+
+  private recordIfSecretCreator(pod: Pod, workload: NamedObject): void {
+    const { namespace = "" } = pod.metadata;
+    const { secretCreators } = this.forNamespace(namespace);
+    if (secretCreators.length >= MAX_SECRET_CREATORS) return;
+    if (secretCreators.some((known) => isSameObject(known, workload))) return;
     if (!this.mayCreateSecrets(pod)) return;
     this.save(namespace, { secretCreators: [...secretCreators, workload] });
     for (const listener of this.listeners) listener(namespace);
@@ -143,7 +152,8 @@ export class SkipHistory implements SecretCreators, Controller {
    * etcd API can store any string as a UID.
    */
   private historyFolder(uid: string): string {
-    if (!isPodFolder(uid)) throw new Error(`${uid} is not a UUID`);
+    const isUuid = isPodFolder(uid);
+    if (!isUuid) throw new Error(`${uid} is not a UUID`);
     return path.join(this.deps.folder, uid);
   }
 
@@ -151,7 +161,7 @@ export class SkipHistory implements SecretCreators, Controller {
     try {
       return { ...EMPTY, ...JSON.parse(readFileSync(path.join(this.historyFolder(uid), FILE), "utf8")) };
     } catch {
-      // most namespaces have no file
+      // Most namespaces have no file.
       return EMPTY;
     }
   }

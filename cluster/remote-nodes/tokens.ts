@@ -45,6 +45,7 @@ interface CachedToken {
   readonly key: string;
   readonly pod: Pod;
   readonly audience: string | undefined;
+  /** The requested lifetime. */
   readonly seconds: number;
   token?: string;
   /** Whether the API server has issued or refused the token. */
@@ -60,55 +61,68 @@ interface CachedToken {
   wake?: (() => void) | undefined;
 }
 
+async function requestToken(
+  client: Client,
+  clock: Clock,
+  { pod: { metadata, spec }, audience, seconds }: CachedToken,
+): Promise<{ token: string; lifetimeMs: number }> {
+  const { namespace = "", name = "", uid = "" } = metadata;
+  const boundObjectRef = { apiVersion: "v1", kind: "Pod", name, uid };
+  const body: TokenRequest = {
+    apiVersion: "authentication.k8s.io/v1",
+    kind: "TokenRequest",
+    metadata: {},
+    spec: { audiences: audience ? [audience] : [], expirationSeconds: seconds, boundObjectRef },
+  };
+  const { status }: Partial<TokenRequest> = await client
+    .resource(SERVICE_ACCOUNTS)
+    .createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
+
+  // The server can grant a shorter lifetime than was requested (--service-account-max-token-expiration).
+  const requestedMs = seconds * 1000;
+  const grantedMs = Date.parse(status?.expirationTimestamp ?? "") - clock.now();
+  // If the response has no expiry time, `grantedMs` is NaN and the requested lifetime is used.
+  return { token: String(status?.token ?? ""), lifetimeMs: grantedMs < requestedMs ? grantedMs : requestedMs };
+}
+
+function recordFailedRequest(entry: CachedToken, error: unknown, log: Logger): void {
+  const { pod } = entry;
+  // Warn only about the first of consecutive errors from the API server. Network errors need no warning here,
+  // because they are reported separately as an outage.
+  const level = hasServerStatus(error) && !entry.isFailing ? "warn" : "debug";
+  log[level](
+    { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: describeError(error) },
+    "cannot get a token for a pod",
+  );
+  entry.isFailing = hasServerStatus(error);
+  entry.isSettled ||= isRejectedByServer(error);
+}
+
 export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOptions): RemoteTokens {
   const cache = new Map<string, CachedToken>();
 
-  const requestToken = async ({
-    pod: { metadata, spec },
-    audience,
-    seconds,
-  }: CachedToken): Promise<{ token: string; lifetimeMs: number }> => {
-    const { namespace = "", name = "", uid = "" } = metadata;
-    const boundObjectRef = { apiVersion: "v1", kind: "Pod", name, uid };
-    const body: TokenRequest = {
-      apiVersion: "authentication.k8s.io/v1",
-      kind: "TokenRequest",
-      metadata: {},
-      spec: { audiences: audience ? [audience] : [], expirationSeconds: seconds, boundObjectRef },
-    };
-    const { status }: Partial<TokenRequest> = await client
-      .resource(SERVICE_ACCOUNTS)
-      .createSubresource(namespace, spec.serviceAccountName || "default", "token", body);
-    // the server can grant less than was requested (--service-account-max-token-expiration)
-    const grantedMs = Date.parse(status?.expirationTimestamp ?? "") - clock.now();
-    // If the response has no expiry time, `grantedMs` is NaN and the requested lifetime is used.
-    return { token: String(status?.token ?? ""), lifetimeMs: grantedMs < seconds * 1000 ? grantedMs : seconds * 1000 };
+  const renewOrDrop = (entry: CachedToken): void => {
+    if (isRunning(entry.pod)) void renew(entry);
+    else cache.delete(entry.key);
   };
 
+  /** Requests a token, and schedules its next renewal or a retry. */
   const renew = async (entry: CachedToken): Promise<void> => {
-    const { key, pod } = entry;
     clock.clearTimeout(entry.timer);
     entry.renewAt = Number.POSITIVE_INFINITY;
     let waitMs = RETRY_MS;
     try {
-      const { token, lifetimeMs } = await requestToken(entry);
+      const { token, lifetimeMs } = await requestToken(client, clock, entry);
       Object.assign(entry, { token, isSettled: true, isFailing: false });
       waitMs = Math.max(Math.min(lifetimeMs * RENEW_AT_FRACTION, MAX_RENEW_MS), RETRY_MS);
     } catch (error) {
-      // Warn only about the first of consecutive errors from the API server. Network errors need no warning here,
-      // because they are reported separately as an outage.
-      const level = hasServerStatus(error) && !entry.isFailing ? "warn" : "debug";
-      log[level](
-        { pod: `${pod.metadata.namespace}/${pod.metadata.name}`, error: describeError(error) },
-        "cannot get a token for a pod",
-      );
-      entry.isFailing = hasServerStatus(error);
-      entry.isSettled ||= isRejectedByServer(error);
+      recordFailedRequest(entry, error, log);
     }
+
     // The cache may have been cleared while the request was in flight.
-    if (!cache.has(key)) return;
+    if (!cache.has(entry.key)) return;
     entry.renewAt = clock.now() + waitMs;
-    entry.timer = clock.setTimeout(() => void (isRunning(pod) ? renew(entry) : cache.delete(key)), waitMs, "periodic");
+    entry.timer = clock.setTimeout(() => renewOrDrop(entry), waitMs, "periodic");
     if (!entry.isSettled) return;
     entry.wake?.();
     entry.wake = undefined;
@@ -118,7 +132,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     const key = `${pod.metadata.uid}/${seconds}/${audience ?? ""}`;
     const entry = cache.get(key) ?? { key, pod, audience, seconds, renewAt: 0 };
     cache.set(key, entry);
-    // the token is new, or its renewal timer is late because the machine was asleep
+    // A request is due if the entry is new, or if its renewal timer is late because the machine was asleep.
     if (clock.now() > entry.renewAt) entry.awaited = renew(entry);
     return entry;
   };
@@ -126,14 +140,9 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
   const getOrRequestPodTokens = (pod: Pod): CachedToken[] =>
     (pod.spec.volumes ?? [])
       .flatMap(({ projected }) => projected?.sources ?? [])
-      .flatMap(({ serviceAccountToken: projection }) =>
-        projection
-          ? getOrRequestToken(
-              pod,
-              projection.audience || undefined,
-              projection.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS,
-            )
-          : [],
+      .flatMap(({ serviceAccountToken }) => serviceAccountToken ?? [])
+      .map(({ audience, expirationSeconds }) =>
+        getOrRequestToken(pod, audience || undefined, expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS),
       );
 
   return {

@@ -44,8 +44,10 @@ export interface RequestedPort {
  * so that late messages about an earlier process can be ignored.
  */
 export type ToProcess =
+  /** The first message. `run` is the session's ID. */
   | { readonly type: "hello"; readonly run: string }
   | { readonly type: "start"; readonly start: number; readonly container: RunContainer }
+  /** A volume's files have changed. `mount` is an index into the container's `mounts`. */
   | { readonly type: "files"; readonly mount: number; readonly files: readonly RunFile[] }
   | { readonly type: "signal"; readonly start: number; readonly signal: "SIGTERM" | "SIGKILL" }
   /** A client is connecting to a pod port. `mockube run` replies with a `run/accept` request or a `refused` message. */
@@ -55,6 +57,7 @@ export type ToProcess =
   /** A DNS response in base64; absent if there was none. */
   | { readonly type: "answer"; readonly id: number; readonly message?: string | undefined };
 
+/** Messages from `mockube run` to the cluster. */
 export type FromProcess =
   /** `bytes` is in base64. */
   | { readonly type: "output"; readonly start: number; readonly stream: "stdout" | "stderr"; readonly bytes: string }
@@ -82,20 +85,25 @@ export function exchangeMessages<In, Out>(
       connection.destroy();
     }
   });
-  return (message) => void (connection.writable && connection.write(`${JSON.stringify(message)}\n`));
+  return (message) => {
+    if (connection.writable) connection.write(`${JSON.stringify(message)}\n`);
+  };
+}
+
+function pipeOneWay(from: Duplex, to: Duplex): void {
+  from.allowHalfOpen = true;
+  from.on("error", () => from.destroy());
+  // If `from` ended normally, let `to` flush its buffered bytes before destroying it.
+  from.on("close", () => (from.readableEnded ? to.end(() => to.destroy()) : to.destroy()));
+  from.pipe(to);
 }
 
 /** Pipes two connections to each other, including half-closes. */
 export function splice(first: Duplex, second: Duplex): void {
-  for (const [from, to] of [
-    [first, second],
-    [second, first],
-  ]) {
-    from.allowHalfOpen = true;
-    from.on("error", () => from.destroy());
-    // If `from` ended normally, let `to` flush its buffered bytes before destroying it.
-    from.on("close", () => (from.readableEnded ? to.end(() => to.destroy()) : to.destroy()));
-    from.pipe(to);
+  pipeOneWay(first, second);
+  pipeOneWay(second, first);
+  if (first.destroyed || second.destroyed) {
+    first.destroy();
+    second.destroy();
   }
-  if (first.destroyed || second.destroyed) for (const connection of [first, second]) connection.destroy();
 }

@@ -89,14 +89,20 @@ export class RunSession {
   standIn(pod: Pod, container: Container): StandIn {
     return (config) => async (process) => {
       if (this.isEnded) return 0;
+
       let end = (_: number): void => {};
       const ended = new Promise<number>((resolve) => {
         end = resolve;
       });
       const member: RunMember = { pod, container, config, process, end };
       const isOwner = (): boolean => this.owner?.member === member;
-      process.on("TERM", () => (isOwner() && !this.owner?.isReplaced ? this.signal("SIGTERM") : end(0)));
+      process.on("TERM", () => {
+        // The owner passes the signal on, and exits when the process does. Other containers exit immediately.
+        if (isOwner() && !this.owner?.isReplaced) this.signal("SIGTERM");
+        else end(0);
+      });
       const stopRelay = process.machine.network.relay((port, isLocal) => this.requestTunnel(member, port, isLocal));
+
       this.members.add(member);
       this.stopOutdatedOwner(member);
       this.chooseOwner();
@@ -138,17 +144,17 @@ export class RunSession {
   /** Stops the process gracefully if `member` comes from a newer pod template than the owner. */
   private stopOutdatedOwner(member: RunMember): void {
     const { owner } = this;
-    if (
-      !owner ||
-      owner.isReplaced ||
-      templateHash(member) === templateHash(owner.member) ||
-      createdAt(member) < createdAt(owner.member)
-    )
-      return;
+    if (!owner || owner.isReplaced) return;
+    const hasSameTemplate = templateHash(member) === templateHash(owner.member);
+    const isOlder = createdAt(member) < createdAt(owner.member);
+    if (hasSameTemplate || isOlder) return;
+
     owner.isReplaced = true;
     this.signal("SIGTERM");
     const { terminationGracePeriodSeconds: seconds = 30 } = owner.member.pod.spec;
-    owner.member.process.after(Number(seconds) * 1000, () => this.owner === owner && this.signal("SIGKILL"));
+    owner.member.process.after(Number(seconds) * 1000, () => {
+      if (this.owner === owner) this.signal("SIGKILL");
+    });
   }
 
   private signal(signal: "SIGTERM" | "SIGKILL"): void {
@@ -184,16 +190,27 @@ export class RunSession {
    * process.
    */
   private handleMessage(message: FromProcess): void {
-    const { owner } = this;
     if (message.type === "refused") {
       this.pendingConnections.get(message.id)?.(undefined);
       this.pendingConnections.delete(message.id);
-    } else if (message.type === "ask") void this.answerDnsQuery(message.id, Buffer.from(message.message, "base64"));
-    else if (owner?.start !== message.start) return;
-    else if (message.type === "output")
+      return;
+    }
+    if (message.type === "ask") {
+      void this.answerDnsQuery(message.id, Buffer.from(message.message, "base64"));
+      return;
+    }
+
+    const { owner } = this;
+    if (owner?.start !== message.start) return;
+    if (message.type === "output") {
       owner.member.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
-    else if (message.isLast) this.end(message.code | 0);
-    else this.handleExit(owner, message.code | 0);
+      return;
+    }
+
+    // Messages are not validated, so force the code to be an integer.
+    const exitCode = message.code | 0;
+    if (message.isLast) this.end(exitCode);
+    else this.handleExit(owner, exitCode);
   }
 
   private handleExit(owner: ProcessOwner, code: number): void {

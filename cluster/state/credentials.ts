@@ -51,11 +51,12 @@ export async function loadCredentials(
   const file = folder === undefined ? undefined : path.join(folder, FILE);
   const stored = file === undefined ? undefined : await readCredentialsFile(file);
   const credentials = stored ? renewCertificates(stored, server, now) : generateCredentials(server, now);
+
   // `renewCertificates` returns the same object if nothing had to be renewed.
   const isFileUpToDate = credentials === stored?.credentials && !stored.needsMigration;
   const saved =
     file === undefined || isFileUpToDate ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
-  // avoid an unhandled rejection; the error surfaces when `saved` is awaited
+  // Avoid an unhandled rejection. The caller still gets the error when it awaits `saved`.
   saved.catch(() => {});
   return { credentials, saved };
 }
@@ -98,8 +99,9 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
     if (error.code === "ENOENT") return "";
     throw error;
   });
-  // a power failure can leave the file empty or zero-filled, with nothing to recover
+  // A power failure can leave the file empty or filled with zeros. Treat such a file as missing.
   if (/^[\s\0]*$/.test(text)) return undefined;
+
   try {
     const stored = JSON.parse(text) as Partial<Credentials> & Omit<Credentials, "serviceAccountKey">;
     const { certificates, token, serviceAccountKey = generateSigningKey() } = stored;
@@ -127,9 +129,10 @@ function renewCertificates(
   now: number,
 ): Credentials {
   const { certificates } = credentials;
-  const authority = isValidLongEnough(ca, now) ? certificates.ca : renewAuthority(certificates.ca, now);
-  if (authority === certificates.ca && isValidLongEnough(server, now) && coversNames(server, required))
-    return credentials;
+  const isCaValid = isValidLongEnough(ca, now);
+  if (isCaValid && isValidLongEnough(server, now) && coversNames(server, required)) return credentials;
+
+  const authority = isCaValid ? certificates.ca : renewAuthority(certificates.ca, now);
   return {
     ...credentials,
     certificates: { ca: authority, server: issueServerCertificate(authority, required.names, required.addresses, now) },

@@ -32,13 +32,15 @@ export async function deleteCluster(folder: string, kubeconfigs: readonly string
   let cleaned: ClusterDeletion["kubeconfigs"];
   try {
     cleaned = await removeAllButStore(folder, [...(await rememberedKubeconfigs(folder)), ...kubeconfigs]);
-    // remove the store's files after closing it, because Windows cannot remove a file that SQLite has open
+    // Remove the store's files only now that it is closed, because Windows cannot remove a file that SQLite has open.
     removeStoreFiles(folder, readdirSync(folder));
   } finally {
     releaseLock();
   }
+
   const kept = readdirSync(folder).sort();
-  if (!isSameFolder(folder, ".")) await removeIfEmpty(folder);
+  const isWorkingDirectory = isSameFolder(folder, ".");
+  if (!isWorkingDirectory) await removeIfEmpty(folder);
   return { kubeconfigs: cleaned, kept };
 }
 
@@ -57,12 +59,14 @@ async function removeAllButStore(
       await removeFiles(folder, store, [KUBECONFIG_LIST]);
       return action();
     });
+
   try {
     store = await retryWithSpace(async () => openStore({ file: path.join(folder, "store.db"), isClaimed: true }));
   } catch (error) {
     // If the store is corrupt or the disk is still full, continue the deletion without reading the store.
     if (!hasStorageCode(error, "corrupt") && !isDiskFullError(error)) throw error;
   }
+
   try {
     const cleaned = await retryWithSpace(() => removeFromKubeconfigs(folder, kubeconfigs));
     await removeFiles(folder, store);
@@ -79,7 +83,7 @@ async function removeFromKubeconfigs(
   const stateKubeconfig = path.join(folder, "kubeconfig");
   const cleaned = [];
   for (const file of new Set([...files, stateKubeconfig])) {
-    // skip unrelated kubeconfigs, so that a damaged file cannot block the deletion
+    // Skip unrelated kubeconfigs without parsing them, so that a damaged file cannot block the deletion.
     if (!readRegularFile(file).includes("mockube")) continue;
     const { contexts } = await cleanKubeconfig(file, folder);
     if (contexts.length > 0 && file !== stateKubeconfig) cleaned.push({ file, contexts });
@@ -88,6 +92,7 @@ async function removeFromKubeconfigs(
   return cleaned;
 }
 
+/** Removes the cluster's files, apart from the store, the kubeconfig and the names in `except`. */
 async function removeFiles(folder: string, store: Store | undefined, except: readonly string[] = []): Promise<void> {
   await removeStagingFolders(folder);
   const rules = entryRules(folder, store);
@@ -96,13 +101,18 @@ async function removeFiles(folder: string, store: Store | undefined, except: rea
     const entry = path.join(folder, name);
     // A folder with a rule may also hold the user's files, so only the entries that match the rule are removed.
     const isOurs = rules.get(name);
-    if (!isOurs) await removeTree(entry);
-    else {
-      for (const childName of await readdir(entry).catch(() => []))
-        if (isOurs(childName)) await removeTree(path.join(entry, childName));
-      await removeIfEmpty(entry);
-    }
+    if (isOurs) await removeMatchingEntries(entry, isOurs);
+    else await removeTree(entry);
   }
+}
+
+/** Removes the entries that `isOurs` accepts, and then the folder itself if nothing is left in it. */
+async function removeMatchingEntries(folder: string, isOurs: (name: string) => boolean): Promise<void> {
+  const names = await readdir(folder).catch(() => []);
+  for (const name of names) {
+    if (isOurs(name)) await removeTree(path.join(folder, name));
+  }
+  await removeIfEmpty(folder);
 }
 
 /** Removes a folder if it is empty. Skips a user's symlink, which `rmdir` would remove on Windows. */

@@ -62,7 +62,9 @@ export function nextLeapTarget(
   until = Number.POSITIVE_INFINITY,
 ): number | undefined {
   const jumpTarget = Math.min(nextAwaitedTimer, until - FINAL_STEPPING_MS);
-  return now - lastChangeAt >= QUIET_MS && jumpTarget - now > QUIET_MS ? jumpTarget : undefined;
+  const isQuiet = now - lastChangeAt >= QUIET_MS;
+  const isWorthJumping = jumpTarget - now > QUIET_MS;
+  return isQuiet && isWorthJumping ? jumpTarget : undefined;
 }
 
 interface ManualTimeOptions {
@@ -81,20 +83,25 @@ export function manualTime(
   { onMoved = async () => {}, follow }: ManualTimeOptions = {},
 ): ManualTime {
   const serialize = createLimiter();
+
   /**
    * Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. If nothing has changed for
    * a while, the clock jumps over periodic timers.
    */
   const advanceUntil = async (until: number, shouldContinue: () => boolean): Promise<void> => {
+    // Without `follow`, changes are not observed. The infinite time then prevents all jumps.
     let lastChangeAt = follow ? clock.now() : Number.POSITIVE_INFINITY;
     const watcher = follow?.(() => {
       lastChangeAt = clock.now();
     });
+
     try {
       await activity.idle();
-      for (let next = clock.next(); shouldContinue() && next !== undefined && next <= until; next = clock.next()) {
+      while (shouldContinue()) {
+        const nextTimerAt = clock.next();
+        if (nextTimerAt === undefined || nextTimerAt > until) break;
         const jumpTarget = nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until);
-        if (jumpTarget === undefined) clock.advance(next - clock.now());
+        if (jumpTarget === undefined) clock.advance(nextTimerAt - clock.now());
         else await clock.leap(jumpTarget, () => activity.idle());
         await activity.idle();
       }
@@ -102,6 +109,7 @@ export function manualTime(
       watcher?.stop();
     }
   };
+
   return {
     now: () => clock.now(),
     advance: (ms) =>

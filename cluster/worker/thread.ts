@@ -28,6 +28,7 @@ const WORKER_SCRIPT = "../cluster/thread.js";
 const SYNC_CALL_TIMEOUT_MS = 30_000;
 
 interface OutstandingCall {
+  /** Holds the stack trace of the code that made the call. */
   readonly caller: Error;
   readonly callbacks: readonly RegisteredCallback[];
   resolve(value: unknown): void;
@@ -36,8 +37,11 @@ interface OutstandingCall {
 
 interface RegisteredCallback extends CallbackHandle {
   readonly callback: (object: unknown) => unknown;
+  /** Set if the callback has thrown. If the call then fails, it rejects with this original error. */
   threw?: { readonly error: unknown };
 }
+
+const parseReplyValue = (json: string | undefined): unknown => (json === undefined ? undefined : JSON.parse(json));
 
 export class WorkerThread {
   readonly #folder = temporaryFolder();
@@ -65,15 +69,17 @@ export class WorkerThread {
     this.#worker = new Worker(fileURLToPath(new URL(WORKER_SCRIPT, import.meta.url)), {
       workerData: ports,
       transferList: [main.port2, sync.port2],
-      // modules that the user preloads are not meant for this thread
+      // Drop `execArgv` and NODE_OPTIONS, because modules that the user preloads are not meant for this thread.
       execArgv: [],
       // A worker gets no exit event when the process ends, so put its temporary files in a folder that the main thread
       // removes.
       env: { ...process.env, NODE_OPTIONS: "", TMPDIR: this.#folder, TEMP: this.#folder, TMP: this.#folder },
     });
-    this.#port.on("message", (message: ThreadReply | CallbackRequest) =>
-      "invocationId" in message ? void this.#runCallback(message) : this.#settle(message),
-    );
+
+    this.#port.on("message", (message: ThreadReply | CallbackRequest) => {
+      if ("invocationId" in message) void this.#runCallback(message);
+      else this.#settle(message);
+    });
     this.#worker.on("error", (error) => {
       this.#exitReason = error instanceof Error ? error.message : String(error);
     });
@@ -85,7 +91,8 @@ export class WorkerThread {
         void removeFolder(this.#folder).then(resolve, resolve);
       });
     });
-    // the worker keeps the process alive only while a call is pending
+
+    // The worker keeps the process alive only while a call is pending.
     this.#worker.unref();
     this.#port.unref();
   }
@@ -99,12 +106,13 @@ export class WorkerThread {
     return `the cluster's thread has exited${this.#exitReason ? `: ${this.#exitReason}` : ""}`;
   }
 
+  /** Builds the message for a call. Each function among the arguments is registered, and replaced with its ID. */
   #createCall(
     clusterId: number,
     operation: string,
     args: readonly unknown[],
-    callbacks: RegisteredCallback[],
-  ): ThreadCall {
+  ): { request: ThreadCall; callbacks: RegisteredCallback[] } {
+    const callbacks: RegisteredCallback[] = [];
     const clones = args.map((arg) => {
       if (typeof arg !== "function") return arg;
       const registered: RegisteredCallback = {
@@ -115,15 +123,14 @@ export class WorkerThread {
       this.#callbacks.set(registered.callbackId, registered);
       return { callbackId: registered.callbackId } satisfies CallbackHandle;
     });
-    return { id: ++this.#lastId, cluster: clusterId, operation, args: clones };
+    return { request: { id: ++this.#lastId, cluster: clusterId, operation, args: clones }, callbacks };
   }
 
   /** Sends a call to the thread and resolves to its result. Errors get the stack trace of `caller`. */
   call<T>(caller: Error, clusterId: number, operation: string, ...args: readonly unknown[]): Promise<T> {
     return new Promise<unknown>((resolve, reject) => {
       if (this.hasEnded) throw deserializeError({ name: "Error", message: this.#exitMessage() }, caller);
-      const callbacks: RegisteredCallback[] = [];
-      const request = this.#createCall(clusterId, operation, args, callbacks);
+      const { request, callbacks } = this.#createCall(clusterId, operation, args);
       this.#port.postMessage(request);
       this.#pendingCalls.set(request.id, { caller, callbacks, resolve, reject });
       this.#port.ref();
@@ -132,27 +139,33 @@ export class WorkerThread {
 
   /** Sends a call to the thread and blocks until the result arrives. */
   callSync<T>(caller: Error, clusterId: number, operation: string, ...args: readonly unknown[]): T {
-    const request = this.#createCall(clusterId, operation, args, []);
+    const { request } = this.#createCall(clusterId, operation, args);
     Atomics.store(this.#signal, REPLY_READY, 0);
     if (!this.hasEnded) {
+      // `now` tells the worker to reply on the synchronous port.
       this.#port.postMessage({ ...request, now: true } satisfies ThreadCall);
       Atomics.wait(this.#signal, REPLY_READY, 0, SYNC_CALL_TIMEOUT_MS);
     }
-    for (
-      let received = receiveMessageOnPort(this.#syncPort);
-      received;
-      received = receiveMessageOnPort(this.#syncPort)
-    ) {
-      const { id, value, error } = received.message as ThreadReply;
-      // Skip late replies to earlier calls that timed out.
-      if (id !== request.id) continue;
-      if (error) throw deserializeError(error, caller);
-      return (value === undefined ? undefined : JSON.parse(value)) as T;
+
+    const reply = this.#takeSyncReply(request.id);
+    if (!reply) {
+      const message = this.hasEnded ? this.#exitMessage() : "the cluster's thread is not responding";
+      throw deserializeError({ name: "Error", message }, caller);
     }
-    throw deserializeError(
-      { name: "Error", message: this.hasEnded ? this.#exitMessage() : "the cluster's thread is not responding" },
-      caller,
-    );
+    if (reply.error) throw deserializeError(reply.error, caller);
+    return parseReplyValue(reply.value) as T;
+  }
+
+  /**
+   * Reads the reply to a synchronous call, if it has arrived. Discards late replies to earlier calls that timed out.
+   */
+  #takeSyncReply(callId: number): ThreadReply | undefined {
+    for (;;) {
+      const received = receiveMessageOnPort(this.#syncPort);
+      if (!received) return undefined;
+      const reply = received.message as ThreadReply;
+      if (reply.id === callId) return reply;
+    }
   }
 
   #settle({ id, value, error }: ThreadReply): void {
@@ -160,10 +173,11 @@ export class WorkerThread {
     this.#pendingCalls.delete(id);
     if (this.#pendingCalls.size === 0) this.#port.unref();
     if (!pending) return;
+
     const { caller, callbacks, resolve, reject } = pending;
     for (const { callbackId } of callbacks) this.#callbacks.delete(callbackId);
     const threw = callbacks.find((registered) => registered.threw)?.threw;
-    if (!error) resolve(value === undefined ? undefined : JSON.parse(value));
+    if (!error) resolve(parseReplyValue(value));
     else reject(threw ? threw.error : deserializeError(error, caller));
   }
 
@@ -179,13 +193,15 @@ export class WorkerThread {
     this.#port.postMessage(result);
   }
 
+  /** Records that the thread hosts one more cluster. */
   retain(): void {
     this.#clusters++;
   }
 
   /** Records that one cluster has stopped, and ends the thread if that was the last one. */
   async release(): Promise<void> {
-    if (--this.#clusters > 0) return;
+    this.#clusters--;
+    if (this.#clusters > 0) return;
     this.#wasStopped = !this.hasEnded;
     await this.end();
   }

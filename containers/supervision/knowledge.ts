@@ -99,7 +99,8 @@ export class ContainerKnowledge {
     if (this.hasOwnProgram || this.changedPaths.has(path)) return false;
     if (!isInImage) return access.mount ? this.isForeign(access) : KERNEL_FILE.test(path);
     if (this.isUnknownImage) return !RUNTIME_FILE.test(path);
-    return this.isOmittedFromImage(path) || (PACKAGE_FILE.test(path) && files.kind(INCOMPLETE_MARKER) !== undefined);
+    if (this.isOmittedFromImage(path)) return true;
+    return PACKAGE_FILE.test(path) && files.kind(INCOMPLETE_MARKER) !== undefined;
   }
 
   /** Whether the file comes from the generic file system that stands in for an unknown image. */
@@ -112,23 +113,30 @@ export class ContainerKnowledge {
    * have created any file.
    */
   mayHaveProgram(files: ProcessFiles, env: ReadonlyMap<string, string>, name: string, hasSkipped = false): boolean {
-    const { isComplete, hasUnsimulated, layer } = this.image;
     // `nvidia-smi` comes from the runtime, not the image, so it is certainly missing in a container without GPUs.
     if (name === "" || posix.basename(name) === "nvidia-smi") return false;
+
     const pathFolders = (env.get("PATH") ?? PATH).split(":");
-    const declaresItsPrograms = isComplete || hasUnsimulated || layer.entries.usr;
-    const mayBeInImage = mayExist(files, name) || this.mayHaveInstalled(files, name) || !declaresItsPrograms;
-    if (!name.includes("/"))
-      return mayBeInImage || pathFolders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
-    // The file exists, so it must be a script whose interpreter is missing.
+    const mayBeInImage = mayExist(files, name) || this.mayHaveInstalled(files, name) || !this.imageDeclaresPrograms;
+    const isPath = name.includes("/");
+    if (!isPath) return mayBeInImage || pathFolders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
+
+    // If the file exists but could not be run, it must be a script whose interpreter is missing.
     if (files.kind(name)) return mayBeInImage;
+
     const mount = this.findMount(posix.resolve(files.folder, name));
     if (mount) return mount.source.kind !== "files" && (hasSkipped || this.mayHoldPrograms(mount));
-    // The path does not exist, but a program of the same name is on the PATH. The real image may have it at the
-    // requested path.
+
+    // If a program of the same name is on the PATH, the real image may also have it at the requested path.
     const isElsewhereOnPath =
-      !isComplete && pathFolders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
+      !this.image.isComplete && pathFolders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
     return hasSkipped || mayBeInImage || isElsewhereOnPath || this.isOmittedFromImage(name);
+  }
+
+  /** Whether the simulated image tells which programs the real image has. Otherwise, any program may exist. */
+  private get imageDeclaresPrograms(): boolean {
+    const { isComplete, hasUnsimulated, layer } = this.image;
+    return Boolean(isComplete || hasUnsimulated || layer.entries.usr);
   }
 
   private mayHaveInstalled(files: ProcessFiles, name: string): boolean {

@@ -23,6 +23,7 @@ export interface Gap {
 }
 
 export interface SupervisorOptions {
+  /** Tells which files and programs the real container may have. */
   readonly knowledge: ContainerKnowledge;
   /** The command's standard streams. */
   readonly streams: ReadonlyMap<number, Descriptor>;
@@ -34,6 +35,7 @@ export interface SupervisorOptions {
   readonly stopsAtProgram?: boolean;
   /** Treats only missing programs as unsimulated, rather than every unknown result. */
   readonly isStrict?: boolean;
+  /** Called to report a gap. */
   onGap(gap: Gap): void;
   /** Called when the command is abandoned. It must end the command's processes. */
   onAbandon(): void;
@@ -76,6 +78,11 @@ export class Supervisor {
     return this.gapKinds.has(kind) || (kind === "program" && this.options.main?.hasGap(kind) === true);
   }
 
+  private get hasAnyGap(): boolean {
+    // Unlike `gapKinds`, `hasGap` includes the programs that the container's own command skipped.
+    return this.gapKinds.size > 0 || this.hasGap("program");
+  }
+
   /** Whether anything in the container may differ from the real one. */
   get hasUnknownState(): boolean {
     return this.hasGap("program") || this.hasUnknownData;
@@ -83,7 +90,7 @@ export class Supervisor {
 
   /** Whether a failure at this point may be due to a gap. */
   get isFailureUncertain(): boolean {
-    return (this.gapKinds.size > 0 || this.hasGap("program")) && this.certainFailureCause === undefined;
+    return this.hasAnyGap && this.certainFailureCause === undefined;
   }
 
   get hasCertainError(): boolean {
@@ -93,7 +100,10 @@ export class Supervisor {
   /** Whether the process writes to a pipe or a file, where something else can read it. */
   isCaptured({ descriptors }: Process): boolean {
     const { streams } = this.options;
-    return ![DEV_NULL, undefined, streams.get(1), streams.get(2)].includes(descriptors.get(1));
+    const stdout = descriptors.get(1);
+    const isDiscarded = stdout === undefined || stdout === DEV_NULL;
+    const isCommandOutput = stdout === streams.get(1) || stdout === streams.get(2);
+    return !isDiscarded && !isCommandOutput;
   }
 
   /** Records a gap. `isNeeded` means that the script uses the missing result, for example by reading its output. */
@@ -105,12 +115,16 @@ export class Supervisor {
       this.latentGap = gap;
       return;
     }
+
     this.certainFailureCause = undefined;
     this.options.onGap(gap);
     if (gap.kind === "content") this.hasUnknownData ||= isNeeded;
-    if (gap.kind !== "program") return;
+    else if (gap.kind === "program") this.recordSkippedProgram(gap.name, isNeeded);
+  }
+
+  private recordSkippedProgram(name: string, isNeeded: boolean): void {
     this.counts.skippedPrograms++;
-    this.options.knowledge.noteSkippedProgram(gap.name);
+    this.options.knowledge.noteSkippedProgram(name);
     if (isNeeded || this.options.stopsAtProgram || this.counts.skippedPrograms >= MAX_SKIPPED_PROGRAMS) this.abandon();
   }
 
@@ -131,7 +145,7 @@ export class Supervisor {
 
   /** Records that a script has evaluated a condition. */
   recordBranch(): void {
-    if (this.gapKinds.size === 0 && !this.hasGap("program")) return;
+    if (!this.hasAnyGap) return;
     this.hasBranched = true;
     if (this.certainFailureCause === "exit") this.certainFailureCause = undefined;
   }
@@ -150,7 +164,8 @@ export class Supervisor {
   /** Called when the command's main process exits or times out. */
   finish(code: number): void {
     if (!this.isActive) return;
-    if (this.options.isUnknown?.(code) ?? (code !== 0 && this.isFailureUncertain)) this.abandon();
+    const isCodeUnreliable = this.options.isUnknown?.(code) ?? (code !== 0 && this.isFailureUncertain);
+    if (isCodeUnreliable) this.abandon();
     this.release();
   }
 

@@ -82,10 +82,12 @@ export class ProcessTrace implements FileObserver {
     if (isWrite) {
       this.hasWritten = true;
       if (access.isInImage) knowledge.noteChange(path);
-    } else if (knowledge.isForeign(access)) this.supervisor.addGap({ kind: "result", name: path, isLatent: true });
-    else if (!knowledge.isSubstitute(access)) return;
-    else if (ACCOUNT_FILES.includes(path)) this.missingAccountOrVariable ??= path;
-    else this.uncertainInput ??= { kind: "result", name: path };
+    } else if (knowledge.isForeign(access)) {
+      this.supervisor.addGap({ kind: "result", name: path, isLatent: true });
+    } else if (knowledge.isSubstitute(access)) {
+      if (ACCOUNT_FILES.includes(path)) this.missingAccountOrVariable ??= path;
+      else this.uncertainInput ??= { kind: "result", name: path };
+    }
   }
 
   onPackagesInstalled(): void {
@@ -157,9 +159,13 @@ export class ProcessTrace implements FileObserver {
   onCommandEnd(code: number, isTest = false): void {
     const { supervisor, uncertainInput } = this;
     if (isTest) this.missingAccountOrVariable = undefined;
-    if (code !== 0 || isTest) this.classifyFailure();
-    else if (uncertainInput && (this.hasWritten || supervisor.isCaptured(this.process)))
+    if (code !== 0 || isTest) {
+      this.classifyFailure();
+    } else if (uncertainInput && (this.hasWritten || supervisor.isCaptured(this.process))) {
+      // The command succeeded, but may have passed the uncertain data on in a file or in its output.
       supervisor.addGap({ ...uncertainInput, isLatent: true });
+    }
+
     if (this.missingFiles.length > 0) this.missingFiles = [];
     this.missingAccountOrVariable = undefined;
     this.hasCertainError = false;
@@ -172,6 +178,7 @@ export class ProcessTrace implements FileObserver {
   private classifyFailure(): void {
     const { supervisor, knowledge, process, uncertainInput } = this;
     const { files } = process;
+    // Ignore files that have been created since. `unobserved` keeps these lookups out of the trace.
     const missingFiles = unobserved(files, () =>
       this.missingFiles.filter(({ path }) => files.kind(path) === undefined),
     );
@@ -179,12 +186,20 @@ export class ProcessTrace implements FileObserver {
       supervisor.recordCertainFailure();
       return;
     }
+
     const possibleFile = unobserved(files, () =>
       missingFiles.findLast((access) => knowledge.mayHaveFile(files, access)),
     );
-    if (possibleFile) supervisor.addGap({ kind: "content", name: possibleFile.path }, supervisor.isCaptured(process));
-    else if (uncertainInput) supervisor.addGap(uncertainInput);
-    else if (missingFiles.length === 0 && this.missingAccountOrVariable !== undefined && !supervisor.hasCertainError)
+    if (possibleFile) {
+      supervisor.addGap({ kind: "content", name: possibleFile.path }, supervisor.isCaptured(process));
+    } else if (uncertainInput) {
+      supervisor.addGap(uncertainInput);
+    } else if (
+      missingFiles.length === 0 &&
+      this.missingAccountOrVariable !== undefined &&
+      !supervisor.hasCertainError
+    ) {
       supervisor.addGap({ kind: "content", name: this.missingAccountOrVariable }, supervisor.isCaptured(process));
+    }
   }
 }

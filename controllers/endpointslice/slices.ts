@@ -64,6 +64,7 @@ export const sameEndpoint = (a: Endpoint, b: Endpoint): boolean =>
 
 export const sameMap = (a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean =>
   Object.keys(a).length === Object.keys(b).length && Object.keys(a).every((k) => a[k] === b[k]);
+
 const withoutReservedLabels = (labels: Readonly<Record<string, string>> | undefined): Record<string, string> =>
   Object.fromEntries(Object.entries(labels ?? {}).filter(([k]) => !RESERVED_LABELS.has(k)));
 
@@ -119,9 +120,9 @@ export const ownedBy = (slice: EndpointSlice, service: Service): boolean =>
 
 /** Sets or removes the trigger time annotation. Source: addTriggerTimeAnnotation. */
 export function withTriggerTime(slice: EndpointSlice, time: string | undefined): EndpointSlice {
-  const { [LAST_CHANGE_TRIGGER_TIME]: _, ...rest } = slice.metadata.annotations ?? {};
-  const annotations = time ? { ...rest, [LAST_CHANGE_TRIGGER_TIME]: time } : rest;
-  const { annotations: __, ...metadata } = slice.metadata;
+  const { annotations: oldAnnotations, ...metadata } = slice.metadata;
+  const { [LAST_CHANGE_TRIGGER_TIME]: _, ...otherAnnotations } = oldAnnotations ?? {};
+  const annotations = time ? { ...otherAnnotations, [LAST_CHANGE_TRIGGER_TIME]: time } : otherAnnotations;
   return { ...slice, metadata: Object.keys(annotations).length > 0 ? { ...metadata, annotations } : metadata };
 }
 
@@ -143,15 +144,17 @@ export const updatePrecondition = ({
 export function reuseDeletedSlices(changes: SliceChanges, canReuse: (slice: EndpointSlice) => boolean): SliceChanges {
   const create = [...changes.create];
   const update = [...changes.update];
-  const rest: EndpointSlice[] = [];
+  const notReused: EndpointSlice[] = [];
   for (const old of changes.delete) {
     const next = create.at(-1);
     if (next && next.addressType === old.addressType && canReuse(old)) {
       create.pop();
       update.push({ ...next, metadata: { ...next.metadata, ...updatePrecondition(old) } });
-    } else rest.push(old);
+    } else {
+      notReused.push(old);
+    }
   }
-  return { create, update, delete: rest };
+  return { create, update, delete: notReused };
 }
 
 /**

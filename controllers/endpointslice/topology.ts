@@ -30,6 +30,9 @@ const CONTROL_PLANE_LABELS = ["node-role.kubernetes.io/control-plane", "node-rol
 const addToZone = (counts: CountsByZone, zone: string, amount: number): void => {
   counts.set(zone, (counts.get(zone) ?? 0) + amount);
 };
+
+const sumOverZones = (counts: ReadonlyMap<string, number>): number => [...counts.values()].reduce((a, b) => a + b, 0);
+
 /**
  * Returns the minimum number of endpoints for a zone that ideally has `desired`. With fewer, their extra traffic would
  * exceed MAX_OVERLOAD.
@@ -68,9 +71,11 @@ export class HintState {
     return [...this.zones.values()].some((perZone) => {
       if (perZone.size === 0) return false;
       if (!shares) return true;
-      const total = [...perZone.values()].reduce((a, b) => a + b);
-      // The -1 makes a zone without an allocation count as overloaded.
-      return [...shares].some(([zone, share]) => (perZone.get(zone) ?? -1) < minEndpointsFor(total * share));
+      const total = sumOverZones(perZone);
+      return [...shares].some(([zone, share]) => {
+        const allocated = perZone.get(zone);
+        return allocated === undefined || allocated < minEndpointsFor(total * share);
+      });
     });
   }
 }
@@ -89,8 +94,9 @@ export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
     if (!zone || cpu === 0) return undefined;
     addToZone(perZone, zone, cpu);
   }
-  const total = [...perZone.values()].reduce((a, b) => a + b, 0);
-  return perZone.size < 2 ? undefined : new Map([...perZone].map(([zone, cpu]) => [zone, cpu / total]));
+  if (perZone.size < 2) return undefined;
+  const total = sumOverZones(perZone);
+  return new Map([...perZone].map(([zone, cpu]) => [zone, cpu / total]));
 }
 
 interface ZoneAllocation {
@@ -108,16 +114,18 @@ function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<st
   if (!shares) return "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes";
   const countsText = `(${count} endpoints, ${shares.size} zones)`;
   if (shares.size > count) return `Insufficient number of endpoints ${countsText}`;
+
   const minimums = new Map([...shares].map(([zone, share]) => [zone, minEndpointsFor(share * count)]));
-  const spare = count - [...minimums.values()].reduce((a, b) => a + b);
+  const spare = count - sumOverZones(minimums);
   if (spare < 0)
     return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${countsText}`;
-  return new Map(
-    [...shares].map(([zone, share]) => [
-      zone,
-      { desired: Math.max(share * count, minimums.get(zone) ?? 0), maximum: (minimums.get(zone) ?? 0) + spare },
-    ]),
-  );
+
+  const allocations = new Map<string, ZoneAllocation>();
+  for (const [zone, share] of shares) {
+    const minimum = minimums.get(zone) ?? 0;
+    allocations.set(zone, { desired: Math.max(share * count, minimum), maximum: minimum + spare });
+  }
+  return allocations;
 }
 
 const readyEndpoints = (slice: EndpointSlice): readonly Endpoint[] =>
@@ -137,9 +145,22 @@ function countValidHints(
     if (!hints?.forZones?.length) return undefined;
     for (const { name } of hints.forZones) addToZone(counts, name, 1);
   }
-  const isWithinMaximum = ([zone, count]: [string, number]): boolean =>
-    count + (allocatedByZone.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
-  return [...counts].every(isWithinMaximum) ? counts : undefined;
+  for (const [zone, count] of counts) {
+    const allocation = allocations.get(zone);
+    const total = count + (allocatedByZone.get(zone) ?? 0);
+    if (!allocation || total > allocation.maximum) return undefined;
+  }
+  return counts;
+}
+
+/** Finds the first zone with the largest count. The result's count is 0 if no zone has a positive one. */
+function findLargest(zones: readonly string[], countOf: (zone: string) => number): { zone: string; count: number } {
+  let largest = { zone: "", count: 0 };
+  for (const zone of zones) {
+    const count = countOf(zone);
+    if (count > largest.count) largest = { zone, count };
+  }
+  return largest;
 }
 
 /** Computes how many endpoints each zone must give away or receive. Source: getGivingAndReceivingZones. */
@@ -150,22 +171,16 @@ function planTransfers(
   const surplus = new Map(
     [...allocations].map(([zone, { desired }]) => [zone, (allocatedByZone.get(zone) ?? 0) - desired]),
   );
+  const surplusOf = (zone: string): number => surplus.get(zone) ?? 0;
+  const deficitOf = (zone: string): number => -surplusOf(zone);
+  const givers = [...surplus.keys()].filter((zone) => surplusOf(zone) > 0).sort();
+  const receivers = [...surplus.keys()].filter((zone) => deficitOf(zone) > 0).sort();
+
   const toGive: CountsByZone = new Map();
   const toReceive: CountsByZone = new Map();
-  const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
-  const receivers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
-  /** Finds the zone with the largest surplus (`sign` 1) or deficit (`sign` -1). */
-  const largestImbalance = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
-    zones.reduce(
-      (best, zone) => {
-        const count = sign * (surplus.get(zone) ?? 0);
-        return count > best.count ? { zone, count } : best;
-      },
-      { zone: "", count: 0 },
-    );
   for (;;) {
-    const from = largestImbalance(givers, 1);
-    const to = largestImbalance(receivers, -1);
+    const from = findLargest(givers, surplusOf);
+    const to = findLargest(receivers, deficitOf);
     // Transfer an endpoint only if the surplus and the deficit are both at least 0.5, and one of them is at least 1.
     if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { toGive, toReceive };
     addToZone(toGive, from.zone, 1);
@@ -176,8 +191,12 @@ function planTransfers(
 }
 
 interface TopologyHints {
-  /** The slices to write: those that already needed a write, in order, followed by the unchanged slices whose hints are outdated. */
+  /**
+   * The slices to write: those that already needed a write, in order, followed by the unchanged slices whose hints are
+   * outdated.
+   */
   readonly slices: EndpointSlice[];
+  /** The number of endpoints whose hint names each zone. */
   readonly perZone: ReadonlyMap<string, number>;
 }
 
@@ -187,22 +206,28 @@ export function hintsByTopology(
   unchanged: readonly EndpointSlice[],
   shares: ZoneShares | undefined,
 ): TopologyHints | { readonly message: string } {
-  const allocations = allocate(
-    [...slicesToWrite, ...unchanged].reduce((sum, slice) => sum + readyEndpoints(slice).length, 0),
-    shares,
-  );
+  const readyCount = [...slicesToWrite, ...unchanged].reduce((sum, slice) => sum + readyEndpoints(slice).length, 0);
+  const allocations = allocate(readyCount, shares);
   if (typeof allocations === "string") return { message: allocations };
+
+  // An unchanged slice keeps its hints if they are still valid. Otherwise, it must be written too.
   const perZone: CountsByZone = new Map();
   const slices = [...slicesToWrite];
   for (const slice of unchanged) {
     const hints = countValidHints(slice, perZone, allocations);
-    if (hints) for (const [zone, count] of hints) addToZone(perZone, zone, count);
-    else slices.push(slice);
+    if (hints) {
+      for (const [zone, count] of hints) addToZone(perZone, zone, count);
+    } else {
+      slices.push(slice);
+    }
   }
+
+  // In the slices to write, each endpoint first counts for its own zone.
   for (const endpoint of slices.flatMap(readyEndpoints)) {
     if (!endpoint.zone) return { message: "One or more endpoints do not have a zone specified" };
     addToZone(perZone, endpoint.zone, 1);
   }
+
   const { toGive, toReceive } = planTransfers(allocations, perZone);
   /**
    * Sets the zone hint of a ready endpoint. The hint normally names the endpoint's own zone. If that zone must still

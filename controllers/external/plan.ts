@@ -13,6 +13,7 @@ const EXCLUDE_NODE_LABEL = "node.kubernetes.io/exclude-from-external-load-balanc
 const FALSE_VALUES = ["0", "f", "F", "false", "FALSE", "False"];
 /** Matches an AWS region such as `us-east-1`. */
 const AWS_REGION_PATTERN = /^[a-z]{2}(-[a-z]+)+-\d$/;
+const MAX_AWS_NAME_LENGTH = 32;
 
 /**
  * Whether the cloud provider handles the Service. A Service with a `loadBalancerClass` is left to that class's
@@ -53,27 +54,36 @@ export const needsLoadBalancerUpdate = (current: Service, old: Service): boolean
   LOAD_BALANCER_FIELDS.some((field) => !semanticEqual(current.spec?.[field], old.spec?.[field]));
 
 /** Whether load balancers send connections to the node. Source: stableNodeSetPredicates. */
-export const isBackendNode = ({ metadata, spec }: Node): boolean =>
-  !metadata.deletionTimestamp &&
-  [...FALSE_VALUES, undefined].includes(metadata.labels?.[EXCLUDE_NODE_LABEL]) &&
-  !spec?.taints?.some(({ key }) => key === "ToBeDeletedByClusterAutoscaler");
+export function isBackendNode({ metadata, spec }: Node): boolean {
+  const excludeValue = metadata.labels?.[EXCLUDE_NODE_LABEL];
+  const isExcluded = excludeValue !== undefined && !FALSE_VALUES.includes(excludeValue);
+  if (metadata.deletionTimestamp || isExcluded) return false;
+  return !spec?.taints?.some(({ key }) => key === "ToBeDeletedByClusterAutoscaler");
+}
 
 /** Derives the host name from the Service's UID. Source: cloud.go DefaultLoadBalancerName. */
 function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, region: string | undefined): string {
   const id = uid.replaceAll("-", "");
-  const name = `${annotations[`${AWS_ANNOTATION_PREFIX}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
+  const isInternal = annotations[`${AWS_ANNOTATION_PREFIX}internal`] === "true";
+  const name = `${isInternal ? "internal-" : ""}a${id}`.slice(0, MAX_AWS_NAME_LENGTH);
   const awsRegion = region && AWS_REGION_PATTERN.test(region) ? region : "us-east-1";
+
   // The suffix is 16 hex digits for a network load balancer (NLB), and 10 decimal digits otherwise.
-  if (annotations[`${AWS_ANNOTATION_PREFIX}type`] === "nlb")
-    return `${name}-${[...id].reverse().join("").slice(0, 16)}.elb.${awsRegion}.amazonaws.com`;
-  return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${awsRegion}.elb.amazonaws.com`;
+  if (annotations[`${AWS_ANNOTATION_PREFIX}type`] === "nlb") {
+    const hexSuffix = [...id].reverse().join("").slice(0, 16);
+    return `${name}-${hexSuffix}.elb.${awsRegion}.amazonaws.com`;
+  }
+  const decimalSuffix = 1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9);
+  return `${name}-${decimalSuffix}.${awsRegion}.elb.amazonaws.com`;
 }
 
 /** Ranges reserved for documentation, so no real host has these addresses. Source: RFC 5737. */
 const DOCUMENTATION_NETWORKS = ["203.0.113", "198.51.100"];
 
 interface BalancerContext {
+  /** The region label of the cluster's nodes. */
   readonly region: string | undefined;
+  /** Whether a load balancer already has this IP address. */
   isTaken(address: string): boolean;
 }
 
@@ -94,6 +104,7 @@ export function allocateAddresses(
     if (loadBalancerIP) return "LoadBalancerIP cannot be specified for AWS ELB";
     return [{ hostname: awsHostname(service, region) }];
   }
+
   if (loadBalancerIP) return [{ ip: loadBalancerIP }];
   for (const network of DOCUMENTATION_NETWORKS) {
     for (let host = 1; host < 255; host++) {

@@ -17,6 +17,23 @@ const RESYNC_MS = 60_000;
 /** The queue key for restoring the default objects. Other keys are FlowSchema names, which are never empty. */
 const RESTORE_KEY = "";
 
+/** Creates, updates and deletes objects of one kind as needed to restore the default configuration. */
+async function ensureDefaults(
+  client: ResourceClient,
+  kind: "FlowSchema" | "PriorityLevelConfiguration",
+  objects: readonly ApiObject[],
+): Promise<void> {
+  for (const step of planUpkeep(kind, objects)) {
+    if (step.action === "create") {
+      await client.create("", step.object).catch(ignoreErrors(isAlreadyExists));
+    } else if (step.action === "update") {
+      await client.update("", step.object).catch(ignoreErrors(isConflict, isNotFound));
+    } else {
+      await client.delete("", step.name).catch(ignoreErrors(isNotFound));
+    }
+  }
+}
+
 /**
  * Sets the Dangling condition of flow schemas, and restores the default objects once a minute. Sources: apiserver
  * pkg/util/flowcontrol/apf_controller.go, pkg/registry/flowcontrol/rest.
@@ -33,11 +50,9 @@ export const flowControlController: Controller = {
     async function syncDangling(name: string): Promise<void> {
       const schema = schemas.get("", name);
       if (!schema) return;
-      const condition = danglingCondition(
-        schema,
-        levels.get("", schema.spec?.priorityLevelConfiguration?.name ?? "") !== undefined,
-        ctx.clock.now(),
-      );
+      const levelName = schema.spec?.priorityLevelConfiguration?.name ?? "";
+      const levelExists = levels.get("", levelName) !== undefined;
+      const condition = danglingCondition(schema, levelExists, ctx.clock.now());
       // `danglingCondition` returns the existing object if nothing changed, so reference equality is enough.
       if (schema.status?.conditions?.includes(condition)) return;
       const patch = {
@@ -51,19 +66,6 @@ export const flowControlController: Controller = {
         .catch(ignoreErrors(isNotFound));
     }
 
-    async function ensureDefaults(
-      client: ResourceClient,
-      kind: "FlowSchema" | "PriorityLevelConfiguration",
-      objects: readonly ApiObject[],
-    ): Promise<void> {
-      for (const step of planUpkeep(kind, objects)) {
-        if (step.action === "create") await client.create("", step.object).catch(ignoreErrors(isAlreadyExists));
-        else if (step.action === "update")
-          await client.update("", step.object).catch(ignoreErrors(isConflict, isNotFound));
-        else await client.delete("", step.name).catch(ignoreErrors(isNotFound));
-      }
-    }
-
     const queue = createWorkQueue(ctx, {
       name: "api-priority-and-fairness",
       reconcile: async (key) => {
@@ -73,10 +75,12 @@ export const flowControlController: Controller = {
         return { requeueAfterMs: RESYNC_MS, periodic: "periodic" };
       },
     });
+
     const enqueue = ({ metadata }: ApiObject): void => queue.add(metadata.name ?? "");
     const onLevelChange = ({ metadata }: ApiObject): void => {
-      for (const schema of schemas.list())
+      for (const schema of schemas.list()) {
         if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) enqueue(schema);
+      }
     };
     const cleanups = [
       schemas.handle({ add: enqueue, update: enqueue }),

@@ -41,6 +41,16 @@ const USER = "system:serviceaccount:kube-system:generic-garbage-collector";
 const isIgnored = (resource: ResourceRef): boolean =>
   resource.resource === "events" && (resource.group === "" || resource.group === "events.k8s.io");
 
+/** These two functions give the same key, such as `apps/Deployment`, for a resource and for a reference to it. */
+const resourceKindKey = ({ group, kind }: WatchedResource["resource"]): string => `${group}/${kind}`;
+const ownerKindKey = (ref: OwnerReference): string => `${groupOf(ref.apiVersion)}/${ref.kind}`;
+
+/** Whether the object is being deleted, and has a finalizer that the collector must remove. */
+function needsFinalizing({ metadata }: ApiObject): boolean {
+  if (!metadata.deletionTimestamp) return false;
+  return metadata.finalizers?.some((name) => name === ORPHAN || name === FOREGROUND) ?? false;
+}
+
 /** Deletes objects that have lost all their owners, and completes foreground and orphaning deletions. */
 export function createGarbageCollector(resources: ServedResources): Controller {
   return { name: "garbage-collector", readsAll: true, start: (ctx) => new GarbageCollector(ctx, resources) };
@@ -56,6 +66,7 @@ class GarbageCollector implements RunningController {
   private readonly client;
   private readonly recorder;
   private readonly graph = new Graph();
+  /** The monitors by group and resource name, which is the `resource` of a GraphKey. */
   private readonly monitors = new Map<string, ResourceMonitor>();
   private readonly monitorsByKind = new Map<string, ResourceMonitor>();
   /**
@@ -80,22 +91,7 @@ class GarbageCollector implements RunningController {
     });
     this.stopExplaining = ctx.journal.source("garbage-collector-controller", (object) => this.explain(object));
     this.syncMonitors();
-    this.unsubscribe = resources.onChange?.(() => {
-      for (const key of this.dependentsOfUnservedOwners) this.queue.add(key);
-      this.dependentsOfUnservedOwners.clear();
-      const addedKinds = new Set(
-        this.syncMonitors().map((monitor) => `${monitor.resource.group}/${monitor.resource.kind}`),
-      );
-      if (addedKinds.size === 0) return;
-      // Owners of the newly served kinds can now be resolved.
-      for (const graphKey of this.graph.all())
-        if (
-          this.getObject(graphKey)?.metadata.ownerReferences?.some((ref) =>
-            addedKinds.has(`${groupOf(ref.apiVersion)}/${ref.kind}`),
-          )
-        )
-          this.enqueue(graphKey);
-    });
+    this.unsubscribe = resources.onChange?.(() => this.onServedResourcesChange());
   }
 
   stop(): void {
@@ -103,6 +99,20 @@ class GarbageCollector implements RunningController {
     this.stopExplaining();
     for (const monitor of this.monitors.values()) monitor.stop();
     this.queue.stop();
+  }
+
+  private onServedResourcesChange(): void {
+    for (const key of this.dependentsOfUnservedOwners) this.queue.add(key);
+    this.dependentsOfUnservedOwners.clear();
+
+    const addedMonitors = this.syncMonitors();
+    if (addedMonitors.length === 0) return;
+    // Owners of the newly served kinds can now be resolved.
+    const addedKinds = new Set(addedMonitors.map(({ resource }) => resourceKindKey(resource)));
+    for (const graphKey of this.graph.all()) {
+      const refs = this.getObject(graphKey)?.metadata.ownerReferences;
+      if (refs?.some((ref) => addedKinds.has(ownerKindKey(ref)))) this.enqueue(graphKey);
+    }
   }
 
   /**
@@ -114,31 +124,34 @@ class GarbageCollector implements RunningController {
     const added = syncWatchedResources(this.monitors, wanted).map((resource): ResourceMonitor => {
       const monitor: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
       this.monitors.set(groupResourceKey(resource), monitor);
-      this.monitorsByKind.set(`${resource.group}/${resource.kind}`, monitor);
+      this.monitorsByKind.set(resourceKindKey(resource), monitor);
       return monitor;
     });
     // Add the handlers only after every monitor is registered. Otherwise an object could be processed before its
     // owner's kind has a monitor, and the owner would not be found.
-    for (const monitor of added) {
-      const resourceKey = groupResourceKey(monitor.resource);
-      const removeHandler = monitor.informer.handle(
-        {
-          add: (object) => this.onAdd(resourceKey, object),
-          update: (object, old) => this.onUpdate(resourceKey, object, old),
-          delete: (object) => this.onDelete(resourceKey, object),
-        },
-        // Only objects whose JSON contains one of these keys can need collection. The opening quotes are omitted to
-        // make the text search faster.
-        ['ownerReferences"', 'deletionTimestamp"'],
-      );
-      monitor.stop = () => {
-        removeHandler();
-        this.monitorsByKind.delete(`${monitor.resource.group}/${monitor.resource.kind}`);
-      };
-    }
+    for (const monitor of added) this.startMonitor(monitor);
     return added;
   }
 
+  private startMonitor(monitor: ResourceMonitor): void {
+    const resourceKey = groupResourceKey(monitor.resource);
+    const removeHandler = monitor.informer.handle(
+      {
+        add: (object) => this.onAdd(resourceKey, object),
+        update: (object, old) => this.onUpdate(resourceKey, object, old),
+        delete: (object) => this.onDelete(resourceKey, object),
+      },
+      // Only objects whose JSON contains one of these keys can need collection. The opening quotes are omitted to
+      // make the text search faster.
+      ['ownerReferences"', 'deletionTimestamp"'],
+    );
+    monitor.stop = () => {
+      removeHandler();
+      this.monitorsByKind.delete(resourceKindKey(monitor.resource));
+    };
+  }
+
+  /** Explains what the deletion of an object is waiting for. */
   private explain(about: NamedObject): DecisionStatement[] {
     const monitor = [...this.monitors.values()].find(({ resource }) => resource.kind === about.kind);
     const object = monitor?.informer.get(about.namespace ?? "", about.name);
@@ -167,7 +180,7 @@ class GarbageCollector implements RunningController {
 
   /** Looks up the owner of a dependent in `namespace`. `graphKey` is set only if the owner exists. */
   private resolveOwner(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
-    const monitor = this.monitorsByKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
+    const monitor = this.monitorsByKind.get(ownerKindKey(ref));
     if (!monitor) return { owner: { is: "unknown" } };
     // A cluster-scoped object cannot have a namespaced owner. Upstream does not collect such an object
     // (namespacedOwnerOfClusterScopedObjectErr).
@@ -193,11 +206,7 @@ class GarbageCollector implements RunningController {
       if (isOwnerGoneOrDeleting) this.enqueue(graphKey);
       if (!graphKey.namespace) this.reportCrossNamespaceOwners(graphKey, object, refs);
     }
-    if (object.metadata.deletionTimestamp && this.hasCollectorFinalizer(object)) this.enqueue(graphKey);
-  }
-
-  private hasCollectorFinalizer(object: ApiObject): boolean {
-    return object.metadata.finalizers?.some((f) => f === ORPHAN || f === FOREGROUND) ?? false;
+    if (needsFinalizing(object)) this.enqueue(graphKey);
   }
 
   private onUpdate(resource: string, object: ApiObject, old: ApiObject): void {
@@ -210,8 +219,7 @@ class GarbageCollector implements RunningController {
       this.enqueueWaitingOwners(old);
       this.enqueue(graphKey);
     }
-    if (object.metadata.deletionTimestamp && this.hasCollectorFinalizer(object))
-      this.enqueue(this.graphKey(resource, object));
+    if (needsFinalizing(object)) this.enqueue(this.graphKey(resource, object));
   }
 
   private onDelete(resource: string, object: ApiObject): void {
@@ -234,28 +242,29 @@ class GarbageCollector implements RunningController {
     return this.monitors.get(graphKey.resource)?.informer.get(graphKey.namespace, graphKey.name);
   }
 
-  private async reconcile(graphKey: GraphKey): Promise<ReconcileResult> {
-    const object = this.getObject(graphKey);
-    if (!object) return;
-    const owners = (object.metadata.ownerReferences ?? []).map((ref): [OwnerReference, OwnerState] => {
-      if (this.resources.serves?.(ref.apiVersion, ref.kind) !== false)
-        return [ref, this.resolveOwner(ref, graphKey.namespace).owner];
+  /** Looks up an object's owners. If an owner's API version is not served, also marks the object for a later retry. */
+  private resolveOwners(graphKey: GraphKey, object: ApiObject): [OwnerReference, OwnerState][] {
+    return (object.metadata.ownerReferences ?? []).map((ref) => {
+      const isServed = this.resources.serves?.(ref.apiVersion, ref.kind) ?? true;
+      if (isServed) return [ref, this.resolveOwner(ref, graphKey.namespace).owner];
       // Upstream looks up an owner in the reference's apiVersion (operations.go apiResource). That version is not
       // served, so the owner's state is unknown.
       this.dependentsOfUnservedOwners.add(formatGraphKey(graphKey));
       return [ref, { is: "unknown" }];
     });
+  }
+
+  private async reconcile(graphKey: GraphKey): Promise<ReconcileResult> {
+    const object = this.getObject(graphKey);
+    if (!object) return;
+    const owners = this.resolveOwners(graphKey, object);
     const dependentKeys = this.graph.dependentsOf(object.metadata.uid);
-    const dependents = dependentKeys
-      .map((key) => this.getObject(key))
-      .filter((object): object is ApiObject => object !== undefined);
+    const dependents = dependentKeys.map((key) => this.getObject(key)).filter((dependent) => dependent !== undefined);
     const decision = decide(object, owners, dependents);
     if (decision.do === "nothing") return;
-    this.reportCrossNamespaceOwners(
-      graphKey,
-      object,
-      owners.flatMap(([ref, owner]) => (owner.is === "absent" ? [ref] : [])),
-    );
+
+    const absentOwners = owners.filter(([, owner]) => owner.is === "absent").map(([ref]) => ref);
+    this.reportCrossNamespaceOwners(graphKey, object, absentOwners);
     await this.applyDecision(graphKey, object, decision, dependentKeys).catch(ignoreErrors(isNotFound));
   }
 
@@ -264,7 +273,7 @@ class GarbageCollector implements RunningController {
     const kind = this.monitors.get(resource)?.resource.kind ?? resource;
     const ref = metadata.ownerReferences?.find((owner) => !isRoutineDependent(kind, owner));
     if (!ref) return;
-    const candidates = this.monitorsByKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`)?.informer.list() ?? [];
+    const candidates = this.monitorsByKind.get(ownerKindKey(ref))?.informer.list() ?? [];
     this.ctx.journal.collected.add({ kind, namespace, name, ...explainLostOwner(ref, namespace, candidates) });
   }
 
@@ -293,7 +302,7 @@ class GarbageCollector implements RunningController {
     }
   }
 
-  private resource(graphKey: GraphKey) {
+  private clientFor(graphKey: GraphKey) {
     return this.client.resource((this.monitors.get(graphKey.resource) as ResourceMonitor).resource);
   }
 
@@ -303,7 +312,7 @@ class GarbageCollector implements RunningController {
     uid: string | undefined,
     change: (object: ApiObject) => ApiObject | undefined,
   ): Promise<void> {
-    await this.resource(graphKey)
+    await this.clientFor(graphKey)
       .modify(graphKey.namespace, graphKey.name, (object) =>
         uid === undefined || object.metadata.uid === uid ? change(object) : undefined,
       )
@@ -320,8 +329,8 @@ class GarbageCollector implements RunningController {
     });
   }
 
-  private dropFinalizer(graphKey: GraphKey, object: ApiObject, finalizer: string): Promise<void> {
-    return this.modifyObject(graphKey, object.metadata.uid, (object) => {
+  private dropFinalizer(graphKey: GraphKey, { metadata: { uid } }: ApiObject, finalizer: string): Promise<void> {
+    return this.modifyObject(graphKey, uid, (object) => {
       const kept = (object.metadata.finalizers ?? []).filter((f) => f !== finalizer);
       if (kept.length === (object.metadata.finalizers ?? []).length) return undefined;
       const { finalizers: _, ...metadata } = object.metadata;
@@ -334,15 +343,10 @@ class GarbageCollector implements RunningController {
     return this.modifyObject(graphKey, undefined, (object) => {
       const refs = object.metadata.ownerReferences ?? [];
       if (!refs.some((owner) => owner.blockOwnerDeletion)) return undefined;
-      return {
-        ...object,
-        metadata: {
-          ...object.metadata,
-          ownerReferences: refs.map((owner) =>
-            owner.blockOwnerDeletion ? { ...owner, blockOwnerDeletion: false } : owner,
-          ),
-        },
-      };
+      const ownerReferences = refs.map((owner) =>
+        owner.blockOwnerDeletion ? { ...owner, blockOwnerDeletion: false } : owner,
+      );
+      return { ...object, metadata: { ...object.metadata, ownerReferences } };
     });
   }
 
@@ -356,7 +360,7 @@ class GarbageCollector implements RunningController {
     propagationPolicy: "Background" | "Foreground" | "Orphan",
   ): Promise<void> {
     const { uid, resourceVersion } = object.metadata;
-    const resource = this.resource(graphKey);
+    const resource = this.clientFor(graphKey);
     try {
       await resource.delete(graphKey.namespace, graphKey.name, {
         propagationPolicy,
@@ -371,6 +375,12 @@ class GarbageCollector implements RunningController {
     }
   }
 
+  private isOwnerInOtherNamespace(ref: OwnerReference, namespace: string): boolean {
+    const monitor = this.monitorsByKind.get(ownerKindKey(ref));
+    if (!monitor?.resource.namespaced) return false;
+    return monitor.informer.list().some(({ metadata }) => metadata.uid === ref.uid && metadata.namespace !== namespace);
+  }
+
   /**
    * Records an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
    * reportInvalidNamespaceOwnerRef.
@@ -381,14 +391,7 @@ class GarbageCollector implements RunningController {
     refs: readonly OwnerReference[] = [],
   ): void {
     for (const ref of refs) {
-      const monitor = this.monitorsByKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
-      if (
-        !monitor?.resource.namespaced ||
-        !monitor.informer
-          .list()
-          .some((object) => object.metadata.uid === ref.uid && object.metadata.namespace !== graphKey.namespace)
-      )
-        continue;
+      if (!this.isOwnerInOtherNamespace(ref, graphKey.namespace)) continue;
       const { group, version, kind } = (this.monitors.get(graphKey.resource) as ResourceMonitor).resource;
       const involvedObject = object.kind
         ? object

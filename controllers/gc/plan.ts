@@ -3,7 +3,10 @@ import type { ApiObject, OwnerReference } from "../../api/kinds/object.js";
 export const ORPHAN = "orphan";
 export const FOREGROUND = "foregroundDeletion";
 
-/** The result of looking up an owner. "unknown" means that no lookup is possible, for example because the kind is not served in that version; the dependent is then kept. */
+/**
+ * The result of looking up an owner. "unknown" means that no lookup is possible, for example because the kind is not
+ * served in that version; the dependent is then kept.
+ */
 export type OwnerState =
   | { readonly is: "unknown" }
   | { readonly is: "absent" }
@@ -18,6 +21,7 @@ export type GarbageDecision =
   | { readonly do: "orphan dependents" }
   /** Keep the object until the dependents that block its foreground deletion are gone. */
   | { readonly do: "wait for dependents" }
+  /** Remove the foreground finalizer, because no dependent blocks the deletion any more. */
   | { readonly do: "drop finalizer" }
   /** Remove references to owners that no longer exist or are in foreground deletion. */
   | { readonly do: "drop references"; readonly uids: readonly string[] }
@@ -35,6 +39,16 @@ export const isInForegroundDeletion = (object: ApiObject): boolean =>
 export const blocks = (dependent: ApiObject, owner: ApiObject): boolean =>
   (dependent.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid && r.blockOwnerDeletion === true);
 
+/** Decides how to continue the deletion of an object that already has a deletion timestamp. */
+function decideFinalization(object: ApiObject, dependents: readonly ApiObject[]): GarbageDecision {
+  if (hasFinalizer(object, ORPHAN)) return { do: "orphan dependents" };
+  if (!hasFinalizer(object, FOREGROUND)) return { do: "nothing" };
+  const isBlocked = dependents.some((dependent) => blocks(dependent, object));
+  return isBlocked ? { do: "wait for dependents" } : { do: "drop finalizer" };
+}
+
+const isLiveOwner = (owner: OwnerState): boolean => owner.is === "there" && !isInForegroundDeletion(owner.object);
+
 /**
  * Decides how to garbage-collect an object, given its current owners and dependents. Source:
  * pkg/controller/garbagecollector attemptToDeleteItem, processDeletingDependentsItem, processTransitions.
@@ -44,23 +58,19 @@ export function decide(
   owners: readonly (readonly [OwnerReference, OwnerState])[],
   dependents: readonly ApiObject[],
 ): GarbageDecision {
-  if (object.metadata.deletionTimestamp) {
-    if (hasFinalizer(object, ORPHAN)) return { do: "orphan dependents" };
-    if (!hasFinalizer(object, FOREGROUND)) return { do: "nothing" };
-    return dependents.some((d) => blocks(d, object)) ? { do: "wait for dependents" } : { do: "drop finalizer" };
-  }
+  if (object.metadata.deletionTimestamp) return decideFinalization(object, dependents);
   if (owners.length === 0 || owners.some(([, owner]) => owner.is === "unknown")) return { do: "nothing" };
-  const liveOwners = owners.filter(([, owner]) => owner.is === "there" && !isInForegroundDeletion(owner.object));
-  const deletingOwners = owners.filter(([, owner]) => owner.is === "there" && isInForegroundDeletion(owner.object));
-  if (liveOwners.length > 0) {
-    const lostOwners = owners.filter((o) => !liveOwners.includes(o));
-    return lostOwners.length === 0
-      ? { do: "nothing" }
-      : { do: "drop references", uids: lostOwners.map(([owner]) => owner.uid) };
+
+  // One live owner is enough to keep the object.
+  if (owners.some(([, owner]) => isLiveOwner(owner))) {
+    const lostOwnerUids = owners.filter(([, owner]) => !isLiveOwner(owner)).map(([ref]) => ref.uid);
+    return lostOwnerUids.length === 0 ? { do: "nothing" } : { do: "drop references", uids: lostOwnerUids };
   }
+
+  const hasWaitingOwner = owners.some(([, owner]) => owner.is === "there" && isInForegroundDeletion(owner.object));
   // If one of this object's dependents is also in foreground deletion, the owner references may form a cycle. To avoid
   // a deadlock, this object then stops blocking its owners.
-  if (deletingOwners.length > 0 && dependents.length > 0)
+  if (hasWaitingOwner && dependents.length > 0)
     return { do: "delete", policy: "Foreground", unblock: dependents.some(isInForegroundDeletion) };
   return { do: "delete", policy: policyFromFinalizers(object), unblock: false };
 }
@@ -74,20 +84,15 @@ function policyFromFinalizers(object: ApiObject): Propagation {
 export const invalidNamespaceMessage = (ref: OwnerReference, namespace: string): string =>
   `ownerRef [${ref.apiVersion}/${ref.kind}, namespace: ${namespace}, name: ${ref.name}, uid: ${ref.uid}] does not exist in namespace "${namespace}"`;
 
+const sameReference = (a: OwnerReference, b: OwnerReference): boolean =>
+  a.uid === b.uid &&
+  a.name === b.name &&
+  a.kind === b.kind &&
+  a.apiVersion === b.apiVersion &&
+  a.blockOwnerDeletion === b.blockOwnerDeletion;
+
 /** Whether two lists of owner references are equal, ignoring the `controller` field. */
 export function sameReferences(a: readonly OwnerReference[] = [], b: readonly OwnerReference[] = []): boolean {
-  return (
-    a === b ||
-    (a.length === b.length &&
-      a.every((owner, i) => {
-        const otherOwner = b[i];
-        return (
-          owner.uid === otherOwner.uid &&
-          owner.name === otherOwner.name &&
-          owner.kind === otherOwner.kind &&
-          owner.apiVersion === otherOwner.apiVersion &&
-          owner.blockOwnerDeletion === otherOwner.blockOwnerDeletion
-        );
-      }))
-  );
+  if (a === b) return true;
+  return a.length === b.length && a.every((ref, i) => sameReference(ref, b[i]));
 }

@@ -14,13 +14,14 @@ import { dataText, patchText, templatePatch } from "./patch.js";
 
 /** Label with the hash of a revision's data. */
 const HASH_LABEL = "controller.kubernetes.io/hash";
+const MAX_NAME_PREFIX_LENGTH = 223;
 
 /** The FNV-1 hash of the data and collision count, encoded as in a real cluster. */
 const revisionHash = (text: string, collisionCount: number | undefined): string =>
   safeEncode(String(fnv1(text + (collisionCount === undefined ? "" : String(collisionCount)))));
 
 /** Builds a revision name such as `web-5d8c9f7b6`, truncating the parent's name to fit the length limit. */
-const revisionName = (parent: string, hash: string): string => `${parent.slice(0, 223)}-${hash}`;
+const revisionName = (parent: string, hash: string): string => `${parent.slice(0, MAX_NAME_PREFIX_LENGTH)}-${hash}`;
 
 /**
  * Builds a ControllerRevision for a pod template, without storing it. It gets the template's labels and the parent's

@@ -58,7 +58,7 @@ const toMetricReading = ({
  * Parses a response. The custom metrics client requires it to have a `kind`; the external metrics client does not.
  * Source: apimachinery pkg/runtime/serializer/json Decode.
  */
-function parseMetricList(text: string, requiresKind: boolean): readonly MetricReading[] {
+function parseMetricList(text: string, { requiresKind }: { requiresKind: boolean }): readonly MetricReading[] {
   const {
     kind,
     apiVersion,
@@ -86,100 +86,103 @@ export type AdapterMetricsFetcher = (
   selector: string,
 ) => Promise<AdapterResponses>;
 
+/** Lists the registered versions of an API group, highest priority first, as discovery does. */
+async function listGroupVersions(client: Client, group: string): Promise<readonly string[]> {
+  const { items } = await client.resource(API_SERVICES).list("");
+  const groupServices = items
+    .filter(({ spec }) => spec?.group === group)
+    .sort((a, b) => (b.spec?.versionPriority ?? 0) - (a.spec?.versionPriority ?? 0));
+  return groupServices.map(({ spec }) => spec?.version as string);
+}
+
+/** The qualified resource name, such as `pods` or `ingresses.networking.k8s.io`. */
+function resolveResourceName(served: ServedResources, { apiVersion = "", kind }: CrossVersionObjectReference): string {
+  const group = groupOf(apiVersion);
+  const found = served.list().find((resource) => resource.group === group && resource.kind === kind);
+  const groupKind = group === "" ? kind : `${kind}.${group}`;
+  if (!found)
+    throw new Error(
+      `unable to map kind ${groupKind} to resource: no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`,
+    );
+  return group === "" ? found.resource : `${found.resource}.${group}`;
+}
+
+/** The objects that a custom metric describes: one named object, or those that match a selector. */
+interface CustomMetricTarget {
+  readonly namespace: string;
+  readonly resource: string;
+  /** The name of the object, or `*` if there is a selector. */
+  readonly name: string;
+  readonly labelSelector?: string;
+}
+
+async function fetchCustomMetric(
+  fetchAggregatedApi: AggregatedApiFetcher,
+  version: string,
+  metric: MetricIdentifier,
+  { namespace, resource, name, labelSelector }: CustomMetricTarget,
+): Promise<readonly MetricReading[]> {
+  // The metrics of a namespace itself have a different path from those of the objects in it.
+  const isNamespace = resource === "namespaces";
+  const subpath = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
+  const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
+  const description = isNamespace ? `metrics.${CUSTOM_GROUP} ${metric.name}` : `${resource}.${CUSTOM_GROUP} ${name}`;
+  const text = await fetchAggregatedApi({
+    group: CUSTOM_GROUP,
+    version,
+    about: description,
+    path: `namespaces/${namespace}/${subpath}`,
+    query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
+  });
+
+  const readings = parseMetricList(text, { requiresKind: true });
+  if (labelSelector === undefined && readings.length !== 1)
+    throw new Error(`the custom metrics API server returned ${readings.length} results when we asked for exactly one`);
+  return readings;
+}
+
+async function fetchExternalMetric(
+  fetchAggregatedApi: AggregatedApiFetcher,
+  { name, selector }: MetricIdentifier,
+  namespace: string,
+): Promise<readonly MetricReading[]> {
+  const labelSelector = String(labelSelectorAsSelector(selector));
+  const description = `${name}.${EXTERNAL_GROUP}`;
+  const text = await fetchAggregatedApi({
+    group: EXTERNAL_GROUP,
+    version: EXTERNAL_VERSION,
+    path: `namespaces/${namespace}/${name}`,
+    query: labelSelector ? { labelSelector } : {},
+    about: description,
+  });
+  return parseMetricList(text, { requiresKind: false });
+}
+
 export function createAdapterMetricsFetcher({
   client,
   served,
   fetchAggregatedApi,
 }: AdaptersOptions): AdapterMetricsFetcher {
-  /** Lists the registered versions of an API group, highest priority first, as discovery does. */
-  const listGroupVersions = async (group: string): Promise<readonly string[]> => {
-    const { items } = await client.resource(API_SERVICES).list("");
-    const groupServices = items
-      .filter(({ spec }) => spec?.group === group)
-      .sort((a, b) => (b.spec?.versionPriority ?? 0) - (a.spec?.versionPriority ?? 0));
-    return groupServices.map(({ spec }) => spec?.version as string);
-  };
-
-  /** The qualified resource name, such as `pods` or `ingresses.networking.k8s.io`. */
-  const resolveResourceName = ({ apiVersion = "", kind }: CrossVersionObjectReference): string => {
-    const group = groupOf(apiVersion);
-    const found = served.list().find((resource) => resource.group === group && resource.kind === kind);
-    const groupKind = group === "" ? kind : `${kind}.${group}`;
-    if (!found)
-      throw new Error(
-        `unable to map kind ${groupKind} to resource: no matches for kind ${JSON.stringify(kind)} in group ${JSON.stringify(group)}`,
-      );
-    return group === "" ? found.resource : `${found.resource}.${group}`;
-  };
-
-  /**
-   * Fetches a custom metric for the objects that match `labelSelector` or, without a selector, for one named object.
-   */
-  async function fetchCustomMetric(
-    version: string,
-    namespace: string,
-    target: readonly [resource: string, name: string],
-    metric: MetricIdentifier,
-    labelSelector?: string,
-  ): Promise<readonly MetricReading[]> {
-    const [resource, name] = target;
-    // The metrics of a namespace itself have a different path from those of the objects in it.
-    const isNamespace = resource === "namespaces";
-    const subpath = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
-    const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
-    const description = isNamespace ? `metrics.${CUSTOM_GROUP} ${metric.name}` : `${resource}.${CUSTOM_GROUP} ${name}`;
-    const text = await fetchAggregatedApi({
-      group: CUSTOM_GROUP,
-      version,
-      about: description,
-      path: `namespaces/${namespace}/${subpath}`,
-      query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
-    });
-    const readings = parseMetricList(text, true);
-    if (labelSelector === undefined && readings.length !== 1)
-      throw new Error(
-        `the custom metrics API server returned ${readings.length} results when we asked for exactly one`,
-      );
-    return readings;
-  }
-
-  async function fetchExternalMetric(
-    { name, selector }: MetricIdentifier,
-    namespace: string,
-  ): Promise<readonly MetricReading[]> {
-    const labelSelector = String(labelSelectorAsSelector(selector));
-    const description = `${name}.${EXTERNAL_GROUP}`;
-    return parseMetricList(
-      await fetchAggregatedApi({
-        group: EXTERNAL_GROUP,
-        version: EXTERNAL_VERSION,
-        path: `namespaces/${namespace}/${name}`,
-        query: labelSelector ? { labelSelector } : {},
-        about: description,
-      }),
-      false,
-    );
-  }
-
   return async (metrics, namespace, selector) => {
-    const responses = new Map<MetricSpec, AdapterResponse>();
     const hasCustomMetrics = metrics.some(({ pods, object }) => pods || object);
-    const customApiVersions = hasCustomMetrics ? await listGroupVersions(CUSTOM_GROUP) : [];
+    const customApiVersions = hasCustomMetrics ? await listGroupVersions(client, CUSTOM_GROUP) : [];
     const supportedVersion = customApiVersions.find((version) => CUSTOM_VERSIONS.includes(version));
+
     /** Returns undefined for a metric that needs no adapter, or if no custom metrics API is registered. */
     const fetchMetric = ({ pods, object, external }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
-      if (external) return fetchExternalMetric(external.metric, namespace);
+      if (external) return fetchExternalMetric(fetchAggregatedApi, external.metric, namespace);
       if (customApiVersions.length === 0 || !(pods ?? object)) return undefined;
       if (!supportedVersion) throw new Error("no known available metric versions found");
-      if (pods) return fetchCustomMetric(supportedVersion, namespace, ["pods", "*"], pods.metric, selector);
+      if (pods) {
+        const selectedPods = { namespace, resource: "pods", name: "*", labelSelector: selector };
+        return fetchCustomMetric(fetchAggregatedApi, supportedVersion, pods.metric, selectedPods);
+      }
       const { describedObject, metric } = object as NonNullable<MetricSpec["object"]>;
-      return fetchCustomMetric(
-        supportedVersion,
-        namespace,
-        [resolveResourceName(describedObject), describedObject.name],
-        metric,
-      );
+      const target = { namespace, resource: resolveResourceName(served, describedObject), name: describedObject.name };
+      return fetchCustomMetric(fetchAggregatedApi, supportedVersion, metric, target);
     };
+
+    const responses = new Map<MetricSpec, AdapterResponse>();
     const storeResponse = async (spec: MetricSpec): Promise<void> => {
       try {
         const readings = await fetchMetric(spec);

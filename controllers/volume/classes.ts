@@ -12,6 +12,7 @@ interface ClassPreset {
   readonly isDefault?: boolean;
   readonly parameters?: Record<string, string>;
   readonly binding: "WaitForFirstConsumer" | "Immediate";
+  /** The value of `allowVolumeExpansion`. */
   readonly expands?: boolean;
   readonly labels?: Record<string, string>;
   readonly annotations?: Record<string, string>;
@@ -24,21 +25,18 @@ interface ClassPreset {
   readonly applied?: readonly ("reclaimPolicy" | "volumeBindingMode")[];
 }
 
+function sortKeysDeep(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(sortKeysDeep);
+  if (!value || typeof value !== "object") return value;
+  const sortedEntries = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1));
+  return Object.fromEntries(sortedEntries.map(([key, child]) => [key, sortKeysDeep(child)]));
+}
+
 /**
  * Serializes a manifest for the last-applied annotation as client-side apply does, with sorted keys and a trailing
  * newline.
  */
 function lastApplied(storageClass: Partial<StorageClass>): string {
-  const sortKeysDeep = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(sortKeysDeep);
-    if (value && typeof value === "object")
-      return Object.fromEntries(
-        Object.entries(value)
-          .sort(([a], [b]) => (a < b ? -1 : 1))
-          .map(([k, value]) => [k, sortKeysDeep(value)]),
-      );
-    return value;
-  };
   const metadata = { annotations: {}, ...storageClass.metadata };
   return `${JSON.stringify(sortKeysDeep({ ...storageClass, metadata }))}\n`;
 }
@@ -65,9 +63,11 @@ function buildStorageClass(preset: ClassPreset): StorageClass {
     volumeBindingMode: preset.binding,
   };
   if (!preset.applied) return storageClass;
+
   const manifest: Partial<StorageClass> = { ...storageClass };
-  for (const field of ["reclaimPolicy", "volumeBindingMode"] as const)
+  for (const field of ["reclaimPolicy", "volumeBindingMode"] as const) {
     if (!preset.applied.includes(field)) delete manifest[field];
+  }
   storageClass.metadata.annotations = {
     ...annotations,
     "kubectl.kubernetes.io/last-applied-configuration": lastApplied(manifest),
@@ -88,7 +88,7 @@ const gkeDisk = (name: string, type: string, overrides: Partial<ClassPreset> = {
   ...overrides,
 });
 
-const azureDisk = (name: string, skuname: string, isDefault = false): ClassPreset => ({
+const azureDisk = (name: string, skuname: string, { isDefault = false } = {}): ClassPreset => ({
   name,
   provisioner: "disk.csi.azure.com",
   isDefault,
@@ -143,7 +143,7 @@ const PRESETS: Readonly<Record<ClusterEnvironment, readonly ClassPreset[]>> = {
     azureFile("azurefile-csi", "Standard_LRS"),
     azureFile("azurefile-csi-premium", "Premium_LRS"),
     azureFile("azurefile-premium", "Premium_LRS"),
-    azureDisk("default", "StandardSSD_LRS", true),
+    azureDisk("default", "StandardSSD_LRS", { isDefault: true }),
     azureDisk("managed", "StandardSSD_LRS"),
     azureDisk("managed-csi", "StandardSSD_LRS"),
     azureDisk("managed-csi-premium", "Premium_LRS"),

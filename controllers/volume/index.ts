@@ -3,6 +3,7 @@
  * modification, and claims of ephemeral volumes. This file only connects informers, queues and reconcilers.
  */
 
+import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import type {
   Controller,
   ControllerContext,
@@ -46,7 +47,7 @@ import { explainResizerWait } from "./explanations.js";
 import { needsModification, wantedClass } from "./modify/plan.js";
 import { VolumeModifier } from "./modify/reconcile.js";
 import { Protection } from "./protection/reconcile.js";
-import { createDirectories } from "./provisioner/directory.js";
+import { createDirectories, type Directories } from "./provisioner/directory.js";
 import { ExternalProvisioner } from "./provisioner/reconcile.js";
 import { CLAIMS_BY_SOURCE, sourceKeys } from "./provisioner/source.js";
 import { runSnapshotsWhileServed } from "./snapshots/index.js";
@@ -91,15 +92,17 @@ export const createVolumeController = (options: VolumeOptions): Controller => ({
   start: (ctx) => start(ctx, options),
 });
 
-function start(ctx: ControllerContext, options: VolumeOptions): RunningController {
+/** Returns the informers that the volume controllers share, with their indexes added. */
+function createIndexedInformers(ctx: ControllerContext) {
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const volumes = ctx.informers.informer<PersistentVolume>(VOLUMES);
   const classes = ctx.informers.informer<StorageClass>(CLASSES);
   const pods = ctx.informers.informer<Pod>(PODS);
   const nodes = ctx.informers.informer<Node>(NODES);
-  pods.addIndex(PODS_BY_CLAIM, claimKeysOf);
   const attributesClasses = ctx.informers.informer<AttributesClass>(ATTRIBUTES_CLASSES);
   const attachments = ctx.informers.informer<VolumeAttachment>(VOLUME_ATTACHMENTS);
+
+  pods.addIndex(PODS_BY_CLAIM, claimKeysOf);
   attachments.addIndex(BY_VOLUME, volumeKeys);
   claims.addIndex(WAITING_CLAIMS, waitingKeys);
   claims.addIndex(CLAIMS_BY_SOURCE, sourceKeys);
@@ -108,23 +111,28 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     const ref = volume.spec.claimRef;
     return [ref ? `${ref.namespace}/${ref.name}` : ""];
   });
+  return { claims, volumes, classes, pods, nodes, attributesClasses, attachments };
+}
 
-  const directories = createDirectories(options.volumesDir);
-  const binder = new Binder(ctx, { claims, volumes, classes, pods }, directories, (key) => queues.claims.add(key));
-  const drivers = driversOf(options);
-  const provisioner = new ExternalProvisioner(
-    ctx,
-    { claims, volumes, classes, attributesClasses, nodes, attachments },
-    drivers,
-  );
-  const protection = new Protection(ctx, claims, volumes, pods);
-  const expansion = new ExpandController(ctx, claims, volumes);
-  const resizer = new Resizer(ctx, { claims, volumes, pods, classes, attributesClasses }, drivers);
-  const modifier = new VolumeModifier(ctx, { claims, volumes, attributesClasses }, drivers);
-  const ephemeral = new EphemeralVolumes(ctx, pods, claims);
+type IndexedVolumeInformers = ReturnType<typeof createIndexedInformers>;
+
+interface VolumeReconcilers {
+  readonly binder: Binder;
+  readonly provisioner: ExternalProvisioner;
+  readonly protection: Protection;
+  readonly expansion: ExpandController;
+  readonly resizer: Resizer;
+  readonly modifier: VolumeModifier;
+  readonly ephemeral: EphemeralVolumes;
+}
+
+function createQueues(
+  ctx: ControllerContext,
+  { binder, provisioner, protection, expansion, resizer, modifier, ephemeral }: VolumeReconcilers,
+): VolumeQueues {
   const createQueue = (name: string, reconcile: Reconcile): WorkQueue =>
     createWorkQueue(ctx, { name, workers: WORKERS, reconcile });
-  const queues: VolumeQueues = {
+  return {
     claims: createQueue("persistentvolume claims", (key) => binder.syncClaim(key)),
     volumes: createQueue("persistentvolume volumes", (key) => binder.syncVolume(key)),
     provision: createQueue("external-provisioner claims", (key) => provisioner.syncClaim(key)),
@@ -136,28 +144,28 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
     modify: createQueue("external-resizer modify", (key) => modifier.syncClaim(key)),
     ephemeral: createQueue("ephemeral", (key) => ephemeral.syncPod(key)),
   };
-  const { onClaim, onCloneFinished, onVolume, onDiskFreed, onClass, onPod } = createVolumeEvents(
-    { claims, volumes },
-    queues,
-    drivers,
-    ctx.release.features,
-  );
-  const adoptDisk = (volume: PersistentVolume): void => {
-    try {
-      directories.disks.adopt(volume);
-    } catch (error) {
-      ctx.log.warn({ volume: volume.metadata.name, error: errorMessage(error) }, "the volume's disk was not recorded");
-    }
-  };
+}
 
-  const cleanups = [
-    ctx.journal.source("volume_expand", ({ kind, namespace = "", name }) => {
-      const claim = kind === "PersistentVolumeClaim" ? claims.get(namespace, name) : undefined;
-      const volume = claim?.spec.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
-      return claim && volume && wantsExpansion(claim, volume)
-        ? [explainResizerWait(claim, expansionMessage(volume))]
-        : [];
-    }),
+/** Explains why a claim has not been expanded yet. Returns nothing for other objects. */
+function explainExpansion(
+  { claims, volumes }: IndexedVolumeInformers,
+  { kind, namespace = "", name }: NamedObject,
+): DecisionStatement[] {
+  const claim = kind === "PersistentVolumeClaim" ? claims.get(namespace, name) : undefined;
+  const volume = claim?.spec.volumeName ? volumes.get("", claim.spec.volumeName) : undefined;
+  if (!claim || !volume || !wantsExpansion(claim, volume)) return [];
+  return [explainResizerWait(claim, expansionMessage(volume))];
+}
+
+/** Queues work whenever an object changes. Returns the functions that remove the handlers. */
+function addQueueHandlers(
+  { claims, volumes, classes, pods, attributesClasses, attachments }: IndexedVolumeInformers,
+  { binder, provisioner, resizer, modifier }: VolumeReconcilers,
+  queues: VolumeQueues,
+  { onClaim, onCloneFinished, onVolume, onDiskFreed, onClass, onPod }: ReturnType<typeof createVolumeEvents>,
+  adoptDisk: (volume: PersistentVolume) => void,
+): (() => void)[] {
+  return [
     claims.handle({
       canWait: true,
       add: (claim) => onClaim(claim),
@@ -212,7 +220,58 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
       },
     }),
   ];
+}
 
+/** Creates a handler that records an existing folder as the disk of its volume. A failure is only logged. */
+function createDiskAdopter(ctx: ControllerContext, directories: Directories): (volume: PersistentVolume) => void {
+  return (volume) => {
+    try {
+      directories.disks.adopt(volume);
+    } catch (error) {
+      ctx.log.warn({ volume: volume.metadata.name, error: errorMessage(error) }, "the volume's disk was not recorded");
+    }
+  };
+}
+
+/** Periodically queues the claims and volumes that are not Bound. Returns a function that stops the timer. */
+function startResync(
+  ctx: ControllerContext,
+  { claims, volumes }: IndexedVolumeInformers,
+  queues: VolumeQueues,
+): () => void {
+  let timer: Timer;
+  const resync = (): void => {
+    for (const claim of claims.list()) {
+      if (claim.status?.phase !== "Bound") queues.claims.add(keyOf(claim));
+    }
+    for (const volume of volumes.list()) {
+      if (volume.status?.phase !== "Bound") queues.volumes.add(volume.metadata.name ?? "");
+    }
+    timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
+  };
+  timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
+  return () => ctx.clock.clearTimeout(timer);
+}
+
+function start(ctx: ControllerContext, options: VolumeOptions): RunningController {
+  const informers = createIndexedInformers(ctx);
+  const { claims, volumes, pods } = informers;
+  const directories = createDirectories(options.volumesDir);
+  const drivers = driversOf(options);
+  const reconcilers: VolumeReconcilers = {
+    binder: new Binder(ctx, informers, directories, (key) => queues.claims.add(key)),
+    provisioner: new ExternalProvisioner(ctx, informers, drivers),
+    protection: new Protection(ctx, claims, volumes, pods),
+    expansion: new ExpandController(ctx, claims, volumes),
+    resizer: new Resizer(ctx, informers, drivers),
+    modifier: new VolumeModifier(ctx, informers, drivers),
+    ephemeral: new EphemeralVolumes(ctx, pods, claims),
+  };
+  const queues = createQueues(ctx, reconcilers);
+
+  const events = createVolumeEvents(informers, queues, drivers, ctx.release.features);
+  const stopExplaining = ctx.journal.source("volume_expand", (object) => explainExpansion(informers, object));
+  const handlerCleanups = addQueueHandlers(informers, reconcilers, queues, events, createDiskAdopter(ctx, directories));
   const snapshots =
     options.served &&
     runSnapshotsWhileServed(ctx, options.served, {
@@ -221,21 +280,14 @@ function start(ctx: ControllerContext, options: VolumeOptions): RunningControlle
       drivers,
       provision: (key) => queues.provision.add(key),
     });
-
-  let timer: Timer;
-  const resync = (): void => {
-    for (const claim of claims.list()) if (claim.status?.phase !== "Bound") queues.claims.add(keyOf(claim));
-    for (const volume of volumes.list())
-      if (volume.status?.phase !== "Bound") queues.volumes.add(volume.metadata.name ?? "");
-    timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
-  };
-  timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
+  const stopResync = startResync(ctx, informers, queues);
 
   const stopSnapshots = (): void => snapshots?.stop();
   return stoppable(
-    () => ctx.clock.clearTimeout(timer),
+    stopResync,
     stopSnapshots,
-    ...cleanups,
+    stopExplaining,
+    ...handlerCleanups,
     ...Object.values(queues).map((workQueue) => workQueue.stop),
   );
 }

@@ -19,7 +19,9 @@ const predicateFailure = (reason: string, cause: string): PodRejection => ({
   reason,
   message: `Predicate ${reason} failed: ${cause}`,
 });
+
 const OS = "kubernetes.io/os";
+const NATIVE_RESOURCES = ["cpu", "memory", "ephemeral-storage"];
 
 /** Rejects a pod whose operating system differs from the node's. */
 function checkOs({ metadata, spec }: Pod, node: Node): PodRejection | undefined {
@@ -35,16 +37,26 @@ function checkOs({ metadata, spec }: Pod, node: Node): PodRejection | undefined 
 }
 
 /**
- * Returns a rejection for the first resource of which the node has too little. A resource is not checked if the node
- * does not list it, or if a ResourceClaim provides it.
+ * Lists the resources that the pod requests, with the native ones first. Omits those that a ResourceClaim provides.
+ * Source: removeMissingExtendedResources.
  */
-function checkResources(
-  { metadata, status }: Pod,
-  demand: PodDemand,
-  node: Node,
-  capacity: NodeCapacity,
-): PodRejection | undefined {
-  const { uid = "" } = metadata;
+function resourcesToCheck({ status }: Pod, demand: PodDemand): string[] {
+  const claimed = new Set(
+    status?.extendedResourceClaimStatus?.requestMappings?.map(({ resourceName }) => resourceName),
+  );
+  const names = Object.keys(demand.requests).filter((name) => demand.requests[name] > 0 && !claimed.has(name));
+  return [
+    ...NATIVE_RESOURCES.filter((name) => names.includes(name)),
+    ...names.filter((name) => !NATIVE_RESOURCES.includes(name)),
+  ];
+}
+
+/**
+ * Returns a rejection for the first resource of which the node has too little. A resource is not checked if the node
+ * does not list it.
+ */
+function checkResources(pod: Pod, demand: PodDemand, node: Node, capacity: NodeCapacity): PodRejection | undefined {
+  const { uid = "" } = pod.metadata;
   const allocatable = capacity.parseCapacity(allocatableOf(node));
   const checkResource = (name: string, requested: number, used: number): PodRejection | undefined =>
     allocatable[name] === undefined || requested <= allocatable[name] - used
@@ -53,16 +65,10 @@ function checkResources(
           reason: `OutOf${name}`,
           message: `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${allocatable[name]}`,
         };
+
   const tooManyPods = checkResource("pods", 1, capacity.countOtherPods(uid));
   if (tooManyPods) return tooManyPods;
-  // Source: removeMissingExtendedResources.
-  const claimed = new Set(
-    status?.extendedResourceClaimStatus?.requestMappings?.map(({ resourceName }) => resourceName),
-  );
-  const names = Object.keys(demand.requests).filter((name) => demand.requests[name] > 0 && !claimed.has(name));
-  const native = ["cpu", "memory", "ephemeral-storage"];
-  // Check the native resources first.
-  for (const name of [...native.filter((n) => names.includes(n)), ...names.filter((n) => !native.includes(n))]) {
+  for (const name of resourcesToCheck(pod, demand)) {
     const rejection = checkResource(name, demand.requests[name], capacity.usedByOtherPods(uid, name));
     if (rejection) return rejection;
   }
@@ -72,12 +78,17 @@ function checkResources(
 /** Sysctls that are safe because they affect only the pod. Source: pkg/kubelet/sysctl/safe_sysctls.go. */
 const SAFE_SYSCTLS = new Set([
   "kernel.shm_rmid_forced",
-  ...["ip_local_port_range", "ip_local_reserved_ports", "ip_unprivileged_port_start", "ping_group_range"].map(
-    (name) => `net.ipv4.${name}`,
-  ),
-  ...["fin_timeout", "keepalive_intvl", "keepalive_probes", "keepalive_time", "rmem", "syncookies", "wmem"].map(
-    (name) => `net.ipv4.tcp_${name}`,
-  ),
+  "net.ipv4.ip_local_port_range",
+  "net.ipv4.ip_local_reserved_ports",
+  "net.ipv4.ip_unprivileged_port_start",
+  "net.ipv4.ping_group_range",
+  "net.ipv4.tcp_fin_timeout",
+  "net.ipv4.tcp_keepalive_intvl",
+  "net.ipv4.tcp_keepalive_probes",
+  "net.ipv4.tcp_keepalive_time",
+  "net.ipv4.tcp_rmem",
+  "net.ipv4.tcp_syncookies",
+  "net.ipv4.tcp_wmem",
 ]);
 
 const TCP_LATENCY_SYSCTLS = ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"];
@@ -87,9 +98,9 @@ const TCP_LATENCY_SYSCTLS = ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp
  */
 function checkSysctls({ spec }: Pod, features: Features): PodRejection | undefined {
   const names = (spec?.securityContext?.sysctls ?? []).map(({ name }) => name.replaceAll("/", "."));
-  const unsafe = names.find(
-    (name) => !SAFE_SYSCTLS.has(name) && !(features.SafeTCPLatencySysctls && TCP_LATENCY_SYSCTLS.includes(name)),
-  );
+  const isSafe = (name: string): boolean =>
+    SAFE_SYSCTLS.has(name) || (features.SafeTCPLatencySysctls && TCP_LATENCY_SYSCTLS.includes(name));
+  const unsafe = names.find((name) => !isSafe(name));
   return unsafe === undefined
     ? undefined
     : { reason: "SysctlForbidden", message: `forbidden sysctl: ${quote(unsafe)} not allowlisted` };
@@ -109,8 +120,7 @@ export function findRejection(
     return predicateFailure("NodeAffinity", "node(s) didn't match Pod's node affinity/selector");
   if (!capacity.arePortsFree(pod.metadata.uid ?? "", demand.ports))
     return predicateFailure("NodePorts", "node(s) didn't have free ports for the requested pod ports");
-  return (
-    untoleratedTaint(pod.spec?.tolerations, node.spec?.taints, ["NoExecute"]) &&
-    predicateFailure("TaintToleration", "node(s) had taints that the pod didn't tolerate")
-  );
+  if (untoleratedTaint(pod.spec?.tolerations, node.spec?.taints, ["NoExecute"]))
+    return predicateFailure("TaintToleration", "node(s) had taints that the pod didn't tolerate");
+  return undefined;
 }

@@ -23,6 +23,7 @@ interface VolumeFolder {
 export interface Folders {
   /** The folder of a pod (by uid) or of a node (by name). It may not exist. */
   path(owner: FolderOwner, name: string): string;
+  /** Converts a path inside a folder to the file's path on the host. */
   readonly hostPath: HostPathOf;
   /** The folder of a volume's disk. Undefined if the volume is a path on the node's own disk. */
   ofVolume(volume: PersistentVolume, node: string): VolumeFolder | undefined;
@@ -42,7 +43,7 @@ export interface Folders {
   /** The uids of the pods that have a folder. */
   pods(): readonly string[];
   /** Removes the folder of a deleted pod or node. */
-  remove(owner: "pod" | "node", name: string): void;
+  remove(owner: FolderOwner, name: string): void;
 }
 
 /** The size limit for `read`, which is more than any environment file needs. */
@@ -56,35 +57,63 @@ const TRASH_NAME = /^\..+\.gone$/;
 /** Removes a directory asynchronously. If that fails, the removal is retried at the next start. */
 const removeInBackground = (path: string): void => void rm(path, { recursive: true, force: true }).catch(() => {});
 
+/** Finishes the removals that an earlier run left incomplete. */
+function emptyTrash(stateFolder: string): void {
+  for (const group of ["pods", "nodes", "volumes"]) {
+    const folder = join(stateFolder, group);
+    if (!existsSync(folder)) continue;
+    for (const name of readdirSync(folder)) {
+      if (TRASH_NAME.test(name)) removeInBackground(join(folder, name));
+    }
+  }
+}
+
+/** Returns the type of the file at a path below `folder`, or "link" if the path leads through a symlink. */
+function findKindBelow(folder: string, file: string, hostPath: HostPathOf): FileKind | undefined {
+  let current = folder;
+  let kind = kindOf(current);
+  for (const name of normalizePath(file).split("/").filter(Boolean)) {
+    if (kind !== "directory") return kind === "link" ? kind : undefined;
+    current = hostPath(current, name);
+    kind = kindOf(current);
+  }
+  return kind;
+}
+
+function readShortFile(folder: string, file: string, hostPath: HostPathOf): string | undefined {
+  const segments = file.split("/").filter((segment) => segment !== "" && segment !== ".");
+  if (segments.includes("..")) return undefined;
+  const fileName = segments.pop();
+  if (fileName === undefined) return undefined;
+
+  // Every ancestor must be a real directory, so that no symlink is followed.
+  const subfolders = segments.map((_, i) => hostPath(folder, segments.slice(0, i + 1).join("/")));
+  if ([folder, ...subfolders].some((ancestor) => kindOf(ancestor) !== "directory")) return undefined;
+
+  const parent = hostPath(folder, segments.join("/"));
+  const fullPath = hostPath(parent, fileName);
+  const stats = lstatSync(fullPath, { throwIfNoEntry: false });
+  return stats?.isFile() && stats.size <= MAX_READ_BYTES ? readFileSync(fullPath, "utf8") : undefined;
+}
+
 /**
  * Manages the pod and node directories in the state folder. The `volumes` directory is managed by the provisioners
  * (controllers/volume/provisioner/directory.ts).
  */
 export function createFolders(stateFolder: string, hostPath: HostPathOf = join): Folders {
+  emptyTrash(stateFolder);
+
   const path = (owner: FolderOwner, name: string): string => {
     if (!/^[a-z0-9][a-z0-9.-]*$/i.test(name)) throw new Error(`"${name}" is no name of a ${owner}`);
     return join(stateFolder, `${owner}s`, name);
   };
-  for (const group of ["pods", "nodes", "volumes"]) {
-    const folder = join(stateFolder, group);
-    if (existsSync(folder))
-      for (const name of readdirSync(folder)) if (TRASH_NAME.test(name)) removeInBackground(join(folder, name));
-  }
-  const onNode: Folders["onNode"] = (node, file) => {
-    let nodeFolder = path("node", node);
-    let kind = kindOf(nodeFolder);
-    for (const name of normalizePath(file).split("/").filter(Boolean)) {
-      if (kind !== "directory") return kind === "link" ? kind : undefined;
-      nodeFolder = hostPath(nodeFolder, name);
-      kind = kindOf(nodeFolder);
-    }
-    return kind;
-  };
+  const onNode: Folders["onNode"] = (node, file) => findKindBelow(path("node", node), file, hostPath);
   const disks = createDiskFolders(join(stateFolder, "volumes"));
   const locate = ({ folder, path }: DiskLocation): VolumeFolder => {
     const disk = join(stateFolder, "volumes", folder);
     return { disk, folder: path ? hostPath(disk, path) : disk };
   };
+
   return {
     path,
     hostPath,
@@ -102,22 +131,7 @@ export function createFolders(stateFolder: string, hostPath: HostPathOf = join):
       const volume = { metadata: {}, spec };
       return identifyDisk(volume) && !hasFiles(podFolder) ? locate(disks.assign(volume)) : undefined;
     },
-    read(folder, file) {
-      const segments = file.split("/").filter((word) => word !== "" && word !== ".");
-      const fileName = segments.pop();
-      const prefixPath = (count: number): string => hostPath(folder, segments.slice(0, count).join("/"));
-      // Every ancestor must be a real directory, so that no symlink is followed.
-      const isFolder = (ancestor: string): boolean => kindOf(ancestor) === "directory";
-      if (
-        fileName === undefined ||
-        [...segments, fileName].includes("..") ||
-        ![folder, ...segments.map((_, i) => prefixPath(i + 1))].every(isFolder)
-      )
-        return undefined;
-      const fullPath = hostPath(prefixPath(segments.length), fileName);
-      const stats = lstatSync(fullPath, { throwIfNoEntry: false });
-      return stats?.isFile() && stats.size <= MAX_READ_BYTES ? readFileSync(fullPath, "utf8") : undefined;
-    },
+    read: (folder, file) => readShortFile(folder, file, hostPath),
     contains: (folder, path) => isWithinFolder(stateFolder, folder, path, hostPath),
     onNode,
     pods() {

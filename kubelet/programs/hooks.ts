@@ -17,6 +17,7 @@ interface HookContext {
   readonly ip: string;
   /** The pod has `hostNetwork`. */
   readonly usesHostNetwork: boolean;
+  /** Reports a program that the hook needed but that is not simulated. */
   readonly skipped: OnSkipped;
   recordEvent(event: PodEvent): void;
 }
@@ -38,10 +39,13 @@ async function runHttpHook(
   const port = resolveProbePort(container.spec, { httpGet: httpGet && { ...httpGet, host: undefined } });
   // Fail if the hook names a port that the container does not declare. Source: resolvePort.
   if (port === undefined) return false;
+
   const isSecure = scheme === "HTTPS";
   const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${kubernetesVersion}` };
+  // Any address other than the pod's own is dialled from the node.
   const network = host === ip ? containers : { connect: (to: string) => containers.dial(to, port, gatewayOf(ip)) };
   const send = (request: ProbeRequest): Promise<unknown> => get(network, request, new AbortController().signal);
+
   try {
     await send(target).catch(async (error) => {
       // If the server answers an HTTPS request in plain HTTP, retry without TLS, and without the Authorization header.
@@ -75,9 +79,9 @@ export async function runHook(context: HookContext, handler: LifecycleHandler): 
   const command = handler.exec?.command ?? [];
   try {
     const runningContainer = container.program?.ensureStarted();
-    const outcome = runningContainer && handler.exec && (await run(runningContainer, command, clock, skipped));
-    // There is no outcome if the container has no simulated program, or the hook has no command. Nothing ran that could
-    // fail, so the hook counts as successful.
+    // Without a simulated program or a command, nothing can fail.
+    if (!runningContainer || !handler.exec) return true;
+    const outcome = await run(runningContainer, command, clock, skipped);
     return !outcome || outcome.exitCode === 0;
   } catch {
     return false;

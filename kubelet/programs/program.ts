@@ -23,11 +23,14 @@ export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launch
   ended(runtime: PodRuntime, containerRuntime: ContainerRuntime, exitCode: number, reason: string | undefined): void;
   /** Called when the command turns out not to be simulated, and an idle process replaces it. */
   abandoned(runtime: PodRuntime, containerRuntime: ContainerRuntime): void;
+  /** Records that a command, probe or hook was not simulated. */
   record(runtime: PodRuntime, containerRuntime: ContainerRuntime, skip: Skip): void;
+  /** Whether the volume at `mountPath` has a Secret whose contents may differ on a real cluster. */
   hasUnknownSecret(runtime: PodRuntime, containerRuntime: ContainerRuntime, mountPath: string): boolean;
 }
 
 interface ProgramStart {
+  /** The API objects that the container reads only once, at its start. */
   readonly snapshot: StartSnapshot;
   readonly startedAt: number;
   /** Whether the container restarts or runs forever, so that no client waits for it to exit. */
@@ -36,7 +39,7 @@ interface ProgramStart {
    * Set if the container runs an idle process from the start, instead of its command. Describes what was not simulated.
    */
   readonly placeholder: Skip | undefined;
-  /** See `ContainerConfig.mustEnd`. */
+  /** Set for init containers and Jobs. If their command cannot be simulated, they succeed immediately. */
   readonly mustEnd: boolean;
   readonly standIn?: StandIn | undefined;
 }
@@ -63,6 +66,7 @@ export class ContainerProgram {
   hasExited = false;
   /** True until the first attempt to start the program. */
   private wasNeverStarted = true;
+  /** Whether anything has asked for the running container through `ensureStarted`. */
   private hasClients = false;
   /** Whether `release` has killed the container's idle process to save memory. */
   private isReleased = false;
@@ -123,9 +127,10 @@ export class ContainerProgram {
       const key = `${source} ${missing}`;
       this.recordedSkips ??= new Set();
       if (!this.runsCommand || this.hasExited || this.recordedSkips.has(key)) return;
-      if (missing !== undefined && this.recordedSkips.size >= MAX_RECORDED_SKIPS) return;
+      const isWholeSourceSkipped = missing === undefined;
+      if (!isWholeSourceSkipped && this.recordedSkips.size >= MAX_RECORDED_SKIPS) return;
       this.recordedSkips.add(key);
-      this.host.record(this.runtime, this.containerRuntime, { source, ...(missing === undefined ? {} : { missing }) });
+      this.host.record(this.runtime, this.containerRuntime, isWholeSourceSkipped ? { source } : { source, missing });
     };
   }
 
@@ -165,49 +170,59 @@ export class ContainerProgram {
 
   /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
-    const { host, runtime, containerRuntime, startedAt, isRoutine, standIn, mustEnd } = this;
     this.wasNeverStarted = false;
-    const log = host.logs.writer(this.attempt, startedAt);
+    const log = this.host.logs.writer(this.attempt, this.startedAt);
     try {
-      const launchConfig = host.launchConfigOf(runtime, containerRuntime, this.spec, this.snapshot);
-      // If the container must keep running, leave stdin open. A shell then waits for input instead of exiting.
-      const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
-      const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
-      this.container = host.containers.start({
-        ...launchConfig,
-        stdin,
-        startedAt,
-        isRoutine,
-        standIn,
-        mustEnd,
-        placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
-        isForeign: (mountPath) => isForeignVolume(runtime, containerRuntime, mountPath, host.logs.skipped),
-        hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
-        skipped: this.onSkipped("command"),
-        abandoned: () => {
-          if (!this.runsCommand) return;
-          this.runsCommand = false;
-          host.abandoned(runtime, containerRuntime);
-          const canRelease = isRoutine && !mustEnd && !stdin && !launchConfig.processes?.isPod;
-          if (canRelease) void this.whenIdle().then(() => this.release());
-        },
-        stdout: log.stdout,
-        stderr: log.stderr,
-      });
+      this.container = this.launch(log);
     } catch (error) {
       log.end();
       throw error;
     }
     this.log = log;
-    void this.container.whenIdle().then(() => log.endStartup());
+
     const { container } = this;
-    void container.exited.then((code) => {
-      // Do not report an exit that `end` or `release` caused.
-      if (this.hasExited || this.container !== container) return;
-      this.hasExited = true;
-      host.ended(runtime, containerRuntime, code, this.container?.isOomKilled ? "OOMKilled" : undefined);
+    void container.whenIdle().then(() => log.endStartup());
+    void container.exited.then((code) => this.reportExit(container, code));
+    return container;
+  }
+
+  private launch(log: LogWriter): RunningContainer {
+    const { host, runtime, containerRuntime, startedAt, isRoutine, standIn, mustEnd } = this;
+    const launchConfig = host.launchConfigOf(runtime, containerRuntime, this.spec, this.snapshot);
+    // If the container must keep running, leave stdin open. A shell then waits for input instead of exiting.
+    const stdin = launchConfig.stdin || containerRuntime.prediction?.outlivesProgram;
+    const initialPlaceholderMode = this.placeholder?.source === "opaque" ? "new" : undefined;
+    const canRelease = isRoutine && !mustEnd && !stdin && !launchConfig.processes?.isPod;
+    return host.containers.start({
+      ...launchConfig,
+      stdin,
+      startedAt,
+      isRoutine,
+      standIn,
+      mustEnd,
+      placeholder: this.isReleased ? "resumed" : initialPlaceholderMode,
+      isForeign: (mountPath) => isForeignVolume(runtime, containerRuntime, mountPath, host.logs.skipped),
+      hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, containerRuntime, mountPath),
+      skipped: this.onSkipped("command"),
+      abandoned: () => this.onCommandAbandoned(canRelease),
+      stdout: log.stdout,
+      stderr: log.stderr,
     });
-    return this.container;
+  }
+
+  /** Called when an idle process replaces the command, which turned out not to be simulated. */
+  private onCommandAbandoned(canRelease: boolean): void {
+    if (!this.runsCommand) return;
+    this.runsCommand = false;
+    this.host.abandoned(this.runtime, this.containerRuntime);
+    if (canRelease) void this.whenIdle().then(() => this.release());
+  }
+
+  private reportExit(container: RunningContainer, code: number): void {
+    // Do not report an exit that `end` or `release` caused.
+    if (this.hasExited || this.container !== container) return;
+    this.hasExited = true;
+    this.host.ended(this.runtime, this.containerRuntime, code, container.isOomKilled ? "OOMKilled" : undefined);
   }
 
   /**
@@ -254,13 +269,12 @@ export class ContainerProgram {
     if (!this.container) return undefined;
     const { terminationMessagePath = "/dev/termination-log", terminationMessagePolicy } = this.containerRuntime.spec;
     this.container.kill();
-    const message = Buffer.from(
-      this.container.read(terminationMessagePath, MAX_TERMINATION_MESSAGE_BYTES) ?? [],
-    ).toString();
+    const messageBytes = this.container.read(terminationMessagePath, MAX_TERMINATION_MESSAGE_BYTES);
+    let message: string | undefined = Buffer.from(messageBytes ?? []).toString();
     this.log?.end();
+
     const usesLogTail = message === "" && exitCode !== 0 && terminationMessagePolicy === "FallbackToLogsOnError";
-    return (
-      (usesLogTail ? this.host.logs.tail(this.attempt, FALLBACK_LOG_LINES, FALLBACK_LOG_BYTES) : message) || undefined
-    );
+    if (usesLogTail) message = this.host.logs.tail(this.attempt, FALLBACK_LOG_LINES, FALLBACK_LOG_BYTES);
+    return message || undefined;
   }
 }

@@ -20,6 +20,7 @@ interface ProbeTarget {
   readonly kubernetesVersion: string;
   readonly container: RunningContainer;
   readonly containers: Pick<Containers, "connect">;
+  /** Reports a program that the probe needed but that is not simulated. */
   readonly skipped: OnSkipped;
   readonly spec: Spec;
   readonly ip: string;
@@ -51,10 +52,11 @@ async function execProbe(
   }
 }
 
+const isRedirect = (status: number): boolean => status >= 300 && status < 400;
+
 function httpResult({ status, body }: ProbeResponse): ProbeResult {
   if (status >= 200 && status < 300) return { result: "passed", output: body };
-  if (status >= 300 && status < 400)
-    return { result: "warned", output: `Probe terminated redirects, Response body: ${body}` };
+  if (isRedirect(status)) return { result: "warned", output: `Probe terminated redirects, Response body: ${body}` };
   return failed(`HTTP probe failed with statuscode: ${status}`);
 }
 
@@ -78,14 +80,28 @@ async function httpProbe(
       agent: userAgent(probed),
     };
     const reply = await get(probed.containers, target, signal);
-    const next = reply.status >= 300 && reply.status < 400 && reply.location ? new URL(reply.location, url) : undefined;
-    if (next?.hostname !== url.hostname) return httpResult(reply);
+    if (!isRedirect(reply.status) || !reply.location) return httpResult(reply);
+
+    const next = new URL(reply.location, url);
+    if (next.hostname !== url.hostname) return httpResult(reply);
     if (redirects === MAX_REDIRECTS) return failed(`Get "${next.href}": stopped after ${MAX_REDIRECTS} redirects`);
     url = next;
   }
 }
 
-/** Runs a network probe. Error messages match Go's net package. */
+/** Describes why a network probe failed, in the words of Go's net package. */
+function networkErrorMessage(probed: ProbeTarget, probe: Probe, error: unknown, hasTimedOut: boolean): string {
+  const refusedMessage = connectionRefusedMessage(probed.spec, probe, probed.ip);
+  if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return refusedMessage;
+
+  let cause = "EOF";
+  if (hasTimedOut) cause = "context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
+  else if (error instanceof NotTlsError) cause = error.message;
+  // Keep the `Get "<url>": ` prefix, and replace the dial error with the actual cause.
+  return refusedMessage.replace(/dial tcp .*$/, cause);
+}
+
+/** Runs an HTTP, gRPC or TCP probe. */
 async function networkProbe(probed: ProbeTarget, probe: Probe, timeoutSeconds: number): Promise<ProbeResult> {
   const port = probe.grpc?.port ?? resolveProbePort(probed.spec, probe);
   if (port === undefined) return PASSED;
@@ -97,17 +113,11 @@ async function networkProbe(probed: ProbeTarget, probe: Probe, timeoutSeconds: n
     const grpc = probe.grpc && (await import("./grpc.js"));
     const connection = await probed.containers.connect(probed.ip, port, gatewayOf(probed.ip));
     if (grpc) return await grpc.checkHealth(connection, probe.grpc?.service ?? "", userAgent(probed), timeout.signal);
+    // A TCP probe only needs the connection to open.
     connection.destroy();
     return PASSED;
   } catch (error) {
-    const refusedMessage = connectionRefusedMessage(probed.spec, probe, probed.ip);
-    if (probe.grpc || (error as { code?: string }).code === "ECONNREFUSED") return failed(refusedMessage);
-    const cause = error instanceof NotTlsError ? error.message : "EOF";
-    const message = timeout.signal.aborted
-      ? "context deadline exceeded (Client.Timeout exceeded while awaiting headers)"
-      : cause;
-    // Keep the `Get "<url>": ` prefix, and replace the dial error with the actual cause.
-    return failed(refusedMessage.replace(/dial tcp .*$/, message));
+    return failed(networkErrorMessage(probed, probe, error, timeout.signal.aborted));
   } finally {
     probed.clock.clearTimeout(timer);
   }

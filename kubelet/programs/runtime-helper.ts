@@ -10,7 +10,7 @@ import {
   type Pod,
   VOLUMES,
 } from "../../client/api.js";
-import { CHANGES_ONLY } from "../../client/client.js";
+import { CHANGES_ONLY, type Informer } from "../../client/client.js";
 import type { ControllerContext } from "../../client/component/types.js";
 import { RESOURCE_CLAIMS, type ResourceClaim } from "../../client/helpers/resource-claims.js";
 import type { Containers } from "../../containers/container.js";
@@ -27,6 +27,7 @@ import { createPodTokens } from "./tokens.js";
 import type { KubeletEnvironment, LaunchConfig, PodEnvironment } from "./types.js";
 
 export interface RuntimeHelper {
+  /** Returns the latest known state of a pod, with its IP addresses filled in. */
   podOf(runtime: PodRuntime): Pod;
   /** Returns an error message if a `subPath` or `fileKeyRef` of the container is invalid. */
   validateStart(pod: Pod, container: ContainerRuntime): string | undefined;
@@ -66,14 +67,112 @@ const EMPTY_ENVIRONMENT: KubeletEnvironment = {
   },
 };
 
+type RuntimeHelperOptions = Pick<RuntimeManagerOptions, "network" | "lookup" | "history" | "certificates">;
+
+/** The caches and services that the environments of all pods share. */
+interface PodEnvironmentSources extends RuntimeHelperOptions {
+  readonly clock: ControllerContext["clock"];
+  readonly environment: KubeletEnvironment;
+  readonly tokens: ReturnType<typeof createPodTokens>;
+  readonly nodes: Informer<Node>;
+  readonly pods: Informer<Pod>;
+  readonly volumes: Informer<PersistentVolume>;
+  readonly claims: Informer<PersistentVolumeClaim>;
+  readonly deviceClaims: Informer<ResourceClaim>;
+  listServices(): readonly StoredService[];
+}
+
+/** Returns the pod with its pod IP and host IP filled in, because its stored status may not have them yet. */
+function withAddresses(pod: Pod, network: RuntimeHelperOptions["network"]): Pod {
+  if (pod.status?.podIP && pod.status.hostIP) return pod;
+  const { nodeName = "", hostNetwork } = pod.spec;
+  const hostIP = network.nodeIP(nodeName);
+  const podIP = hostNetwork ? hostIP : network.allocate(nodeName, pod.metadata.uid ?? "");
+  return {
+    ...pod,
+    status: { ...pod.status, hostIP, hostIPs: [{ ip: hostIP }], ...(podIP && { podIP, podIPs: [{ ip: podIP }] }) },
+  };
+}
+
+/** Looks up one pod, and the objects that it refers to, in the kubelet's informers. */
+class InformerPodEnvironment implements PodEnvironment {
+  /** The pod as it was last read. */
+  private lastSeenPod: Pod | undefined;
+
+  readonly dns: KubeletEnvironment["dns"];
+  readonly folders: KubeletEnvironment["folders"];
+  readonly certificates: RuntimeHelperOptions["certificates"];
+
+  constructor(
+    private readonly sources: PodEnvironmentSources,
+    private readonly identity: Pick<PodRuntime, "namespace" | "name" | "uid" | "node">,
+    private readonly runtime?: PodRuntime,
+  ) {
+    this.dns = sources.environment.dns;
+    this.folders = sources.environment.folders;
+    this.certificates = sources.certificates;
+  }
+
+  pod(): Pod {
+    const { namespace, name, uid, node: nodeName } = this.identity;
+    const pod = this.sources.pods.get(namespace, name);
+    if (pod?.metadata.uid === uid) this.lastSeenPod = withAddresses(pod, this.sources.network);
+    // Fall back to a stub if the pod was force-deleted while its containers are still stopping.
+    return this.lastSeenPod ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
+  }
+
+  object(kind: ConfigKind, name: string): ConfigObject | undefined {
+    return this.sources.lookup(this.identity.namespace)(kind, name);
+  }
+
+  /**
+   * Returns a ConfigMap or Secret as mounted volumes show it. If a history is kept, that is its state at the pod's
+   * last sync.
+   */
+  mounted(kind: ConfigKind, name: string): ConfigObject | undefined {
+    const { history, clock } = this.sources;
+    const currentObject = this.object(kind, name);
+    if (!history || !this.runtime) return currentObject;
+    const syncedAt = lastSync(this.pod(), this.runtime, clock.now());
+    return history.asOf(kind, this.identity.namespace, name, syncedAt, currentObject);
+  }
+
+  services(): readonly StoredService[] {
+    return this.sources.listServices();
+  }
+
+  node(): Node | undefined {
+    return this.sources.nodes.get("", this.identity.node);
+  }
+
+  volumeOf(claim: string): PersistentVolume | undefined {
+    const volumeName = this.sources.claims.get(this.identity.namespace, claim)?.spec?.volumeName ?? "";
+    return this.sources.volumes.get("", volumeName);
+  }
+
+  deviceClaim = (name: string): ResourceClaim | undefined =>
+    this.sources.deviceClaims.get(this.identity.namespace, name);
+
+  token(audience: string | undefined, seconds: number): string | undefined {
+    const { environment, tokens } = this.sources;
+    const getToken = environment.renewsTokens ? environment.token : tokens.getToken;
+    return getToken?.(this.pod(), audience, seconds);
+  }
+}
+
+/**
+ * Removes the folders of pods that were deleted while no kubelet ran. Source: kubelet_pods.go cleanupOrphanedPodDirs.
+ */
+function removeOrphanedPodFolders({ folders }: KubeletEnvironment, pods: Informer<Pod>): void {
+  const orphaned = new Set(folders.pods());
+  if (orphaned.size === 0) return;
+  for (const pod of pods.list()) orphaned.delete(pod.metadata.uid ?? "");
+  for (const uid of orphaned) folders.remove("pod", uid);
+}
+
 export function createRuntimeHelper(
   ctx: ControllerContext,
-  {
-    network,
-    lookup,
-    history,
-    certificates,
-  }: Pick<RuntimeManagerOptions, "network" | "lookup" | "history" | "certificates">,
+  options: RuntimeHelperOptions,
   environment = EMPTY_ENVIRONMENT,
 ): RuntimeHelper {
   const nodes = ctx.informers.informer<Node>(NODES);
@@ -83,6 +182,7 @@ export function createRuntimeHelper(
   const claims = ctx.informers.informer<PersistentVolumeClaim>(CLAIMS);
   const deviceClaims = ctx.informers.informer<ResourceClaim>(RESOURCE_CLAIMS);
   const tokens = createPodTokens(environment.token ?? (() => undefined), () => ctx.clock.now());
+
   let cachedServices: readonly StoredService[] | undefined;
   /**
    * The snapshot shared by all containers that use no ConfigMaps or Secrets. It is discarded when a Service changes.
@@ -92,92 +192,33 @@ export function createRuntimeHelper(
     cachedServices = undefined;
     sharedSnapshot = undefined;
   };
-  // Removes the folders of pods that were deleted while no kubelet ran. Source: kubelet_pods.go cleanupOrphanedPodDirs.
-  const orphaned = new Set(environment.folders.pods());
-  if (orphaned.size > 0) for (const pod of pods.list()) orphaned.delete(pod.metadata.uid ?? "");
-  for (const uid of orphaned) environment.folders.remove("pod", uid);
+
+  removeOrphanedPodFolders(environment, pods);
   const cleanups = [
     services.handle({ add: invalidateServices, update: invalidateServices, delete: invalidateServices }, CHANGES_ONLY),
     nodes.handle({ delete: ({ metadata }) => environment.folders.remove("node", metadata.name ?? "") }),
   ];
 
-  /** Returns the pod with its pod IP and host IP filled in, because its stored status may not have them yet. */
-  const withAddresses = (pod: Pod): Pod => {
-    if (pod.status?.podIP && pod.status.hostIP) return pod;
-    const { nodeName = "", hostNetwork } = pod.spec;
-    const hostIP = network.nodeIP(nodeName);
-    const podIP = hostNetwork ? hostIP : network.allocate(nodeName, pod.metadata.uid ?? "");
-    return {
-      ...pod,
-      status: { ...pod.status, hostIP, hostIPs: [{ ip: hostIP }], ...(podIP && { podIP, podIPs: [{ ip: podIP }] }) },
-    };
-  };
-
-  class InformerPodEnvironment implements PodEnvironment {
-    /** The pod as it was last read. */
-    private lastSeenPod: Pod | undefined;
-
-    readonly dns = environment.dns;
-    readonly folders = environment.folders;
-    readonly certificates = certificates;
-
-    constructor(
-      private readonly identity: Pick<PodRuntime, "namespace" | "name" | "uid" | "node">,
-      private readonly runtime?: PodRuntime,
-    ) {}
-
-    pod(): Pod {
-      const { namespace, name, uid, node: nodeName } = this.identity;
-      const pod = pods.get(namespace, name);
-      if (pod?.metadata.uid === uid) this.lastSeenPod = withAddresses(pod);
-      // Fall back to a stub if the pod was force-deleted while its containers are still stopping.
-      return this.lastSeenPod ?? { metadata: { namespace, name, uid }, spec: { nodeName, containers: [] } };
-    }
-
-    object(kind: ConfigKind, name: string): ConfigObject | undefined {
-      return lookup(this.identity.namespace)(kind, name);
-    }
-
-    /**
-     * Returns a ConfigMap or Secret as mounted volumes show it. If a history is kept, that is its state at the pod's
-     * last sync.
-     */
-    mounted(kind: ConfigKind, name: string): ConfigObject | undefined {
-      const currentObject = this.object(kind, name);
-      if (!history || !this.runtime) return currentObject;
-      return history.asOf(
-        kind,
-        this.identity.namespace,
-        name,
-        lastSync(this.pod(), this.runtime, ctx.clock.now()),
-        currentObject,
-      );
-    }
-
-    services(): readonly StoredService[] {
+  const sources: PodEnvironmentSources = {
+    ...options,
+    clock: ctx.clock,
+    environment,
+    tokens,
+    nodes,
+    pods,
+    volumes,
+    claims,
+    deviceClaims,
+    listServices() {
       cachedServices ??= services.list();
       return cachedServices;
-    }
+    },
+  };
+  const createPodEnvironment = ({ metadata, spec }: Pod): InformerPodEnvironment => {
+    const { namespace = "", name = "", uid = "" } = metadata;
+    return new InformerPodEnvironment(sources, { namespace, name, uid, node: spec.nodeName ?? "" });
+  };
 
-    node(): Node | undefined {
-      return nodes.get("", this.identity.node);
-    }
-
-    volumeOf(claim: string): PersistentVolume | undefined {
-      return volumes.get("", claims.get(this.identity.namespace, claim)?.spec?.volumeName ?? "");
-    }
-
-    deviceClaim = (name: string): ResourceClaim | undefined => deviceClaims.get(this.identity.namespace, name);
-
-    token(audience: string | undefined, seconds: number): string | undefined {
-      return (environment.renewsTokens ? environment.token : tokens.getToken)?.(this.pod(), audience, seconds);
-    }
-  }
-
-  const createPodEnvironment = ({
-    metadata: { namespace = "", name = "", uid = "" },
-    spec,
-  }: Pod): InformerPodEnvironment => new InformerPodEnvironment({ namespace, name, uid, node: spec.nodeName ?? "" });
   return {
     validateStart: (pod, container) => validateContainerStart(pod, container.spec, createPodEnvironment(pod)),
     validateMounts: (pod, container, containers) =>
@@ -190,9 +231,9 @@ export function createRuntimeHelper(
       sharedSnapshot ??= snapshot;
       return sharedSnapshot;
     },
-    podOf: (runtime) => new InformerPodEnvironment(runtime).pod(),
+    podOf: (runtime) => new InformerPodEnvironment(sources, runtime).pod(),
     launchConfigOf: (runtime, container, spec, snapshot) =>
-      buildLaunchConfig(container, spec, snapshot, new InformerPodEnvironment(runtime, runtime)),
+      buildLaunchConfig(container, spec, snapshot, new InformerPodEnvironment(sources, runtime, runtime)),
     forget({ metadata: { uid = "" } }) {
       environment.folders.remove("pod", uid);
       tokens.forget(uid);

@@ -10,16 +10,18 @@ import type { PodWork } from "./pod-work.js";
 
 interface StopperOptions {
   readonly clock: Clock;
+  /** Tracks the asynchronous work that is in progress for each pod. */
   readonly work: Pick<PodWork, "begin">;
   /** Runs a container's hook. Resolves to false if it fails. */
   hook(runtime: PodRuntime, container: ContainerRuntime, handler: LifecycleHandler, type: "preStop"): Promise<boolean>;
+  /** Called when the state of one of the pod's containers has changed. */
   onChange(runtime: PodRuntime): void;
   recordEvents(runtime: PodRuntime, events: readonly PodEvent[]): void;
 }
 
 /**
- * Whether the container's preStop hook must be executed. For a deferred program, a hook whose success is predictable is
- * skipped.
+ * Whether the container's preStop hook must be executed. If the program is deferred (not started until something needs
+ * it), a hook whose success is predictable is skipped.
  */
 function needsPreStopRun({ program, spec }: ContainerRuntime): boolean {
   const handler = spec.lifecycle?.preStop;
@@ -29,6 +31,13 @@ function needsPreStopRun({ program, spec }: ContainerRuntime): boolean {
     handler.httpGet !== undefined ||
     (handler.exec !== undefined && !succeedsWithin(handler.exec.command ?? []))
   );
+}
+
+/** Whether the container has a program to signal or a hook to run, and is not being stopped yet. */
+function needsStopping(container: ContainerRuntime): boolean {
+  const { program } = container;
+  if (!program?.runsCommand || program.stopping) return false;
+  return program.isRunning || needsPreStopRun(container);
 }
 
 /** Starts a deferred program. Resolves when it has written its first output and handles signals. */
@@ -70,10 +79,12 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
   /** Runs a container's preStop hook, and records an Event if it fails. */
   const runPreStop = async (runtime: PodRuntime, container: ContainerRuntime): Promise<void> => {
     const handler = container.spec.lifecycle?.preStop;
-    if (handler && !(await hook(runtime, container, handler, "preStop")))
-      recordEvents(runtime, [hookFailedEvent(container, "PreStop")]);
+    if (!handler) return;
+    const hasSucceeded = await hook(runtime, container, handler, "preStop");
+    if (!hasSucceeded) recordEvents(runtime, [hookFailedEvent(container, "PreStop")]);
   };
 
+  /** Sends SIGTERM, and waits for the program to exit unless it ignores the signal. */
   const terminate = async (runtime: PodRuntime, container: ContainerRuntime): Promise<void> => {
     const { program } = container;
     if (!program?.stopping || container.state.kind !== "running") return;
@@ -94,13 +105,11 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
     // Start deferred programs before a restart, so that `kubectl logs --previous` has output.
     const startups = runtime.killed ? [] : containers.flatMap((container) => startDeferred(container) ?? []);
     if (startups.length > 0) work.begin(runtime, ...startups);
-    const toStop = containers.filter(
-      (container) =>
-        container.program?.runsCommand &&
-        !container.program.stopping &&
-        (container.program.isRunning || needsPreStopRun(container)),
-    );
+
+    const toStop = containers.filter(needsStopping);
     if (toStop.length === 0) return;
+
+    // The preStop hooks of all containers run in parallel.
     const since = clock.now();
     const grace = createGraceDeadline(clock, graceMs);
     const hooks = new Map<ContainerRuntime, Promise<void>>();
@@ -108,6 +117,7 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
       if (container.program) container.program.stopping = { since, graceMs, isBusy: true };
       if (graceMs > 0 && needsPreStopRun(container)) hooks.set(container, grace.wait(runPreStop(runtime, container)));
     }
+
     const terminateAfterHook = async (container: ContainerRuntime): Promise<void> => {
       await hooks.get(container);
       await terminate(runtime, container);
@@ -122,6 +132,7 @@ export function createStopper({ clock, work, hook, onChange, recordEvents }: Sto
       await regularContainersStopped;
       grace.end();
     };
+
     void stopInOrder();
     work.begin(runtime, ...toStop.map((container) => container.program?.whenIdle()));
   };

@@ -31,7 +31,7 @@ export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "
   readonly begun: number;
   /** The time of the last progress, in milliseconds since the epoch. */
   readonly since: number;
-  /** The round of the class that the learner's cluster and files belong to; see `Roster`. */
+  /** The round that the learner's cluster and files belong to. Changing or restarting the lab starts a new round. */
   readonly round: number;
   /**
    * Set while the first step's setup runs. If it is still set when the learner's cluster next starts, the setup was
@@ -105,10 +105,11 @@ export function recordCheck(notes: LearnerNotes, missing: readonly string[], now
 }
 
 /** Records an opened hint or solution. Help is not counted in exams, which offer it only after they end. */
-export const recordHelp = (notes: LearnerNotes, used: HelpUsed): LearnerNotes =>
-  notes.lab?.isExam || notes.help.some(({ step, hint }) => step === used.step && hint === used.hint)
-    ? notes
-    : { ...notes, help: [...notes.help, used] };
+export function recordHelp(notes: LearnerNotes, used: HelpUsed): LearnerNotes {
+  if (notes.lab?.isExam) return notes;
+  const isRecorded = notes.help.some(({ step, hint }) => step === used.step && hint === used.hint);
+  return isRecorded ? notes : { ...notes, help: [...notes.help, used] };
+}
 
 /** Records an exam result. The first result is final, even if the learner later edits the copy in the cluster. */
 export const recordExam = (notes: LearnerNotes, { points, all, passed }: Required<LearnerRow>["exam"]): LearnerNotes =>
@@ -126,20 +127,30 @@ export interface Notebook {
 }
 
 /**
- * Loads a learner's notes. The idle time restarts, so that the time while the class was stopped does not count. If the
- * file is unreadable, the notes are assigned to the current `round`, because an older round would cause the learner's
- * work to be deleted.
+ * Completes the contents of a notes file. The idle time restarts, so that the time while the class was stopped does not
+ * count.
  */
+function restoreNotes(saved: Partial<LearnerNotes> | undefined, currentRound: number): LearnerNotes {
+  // Without a readable file, assume the current round. An older round would cause the learner's work to be deleted.
+  if (!saved) return emptyNotes(currentRound, Date.now());
+
+  // Files from earlier releases have no `round`, and count as round 0.
+  const now = Date.now();
+  const notes: LearnerNotes = { ...emptyNotes(0, now), ...saved, since: now };
+  // Earlier releases noted a passed check only as an empty list of failures.
+  const hasUncountedPass =
+    notes.missing?.length === 0 && notes.lab?.isExam === false && notes.passedSteps === undefined;
+  return hasUncountedPass ? recordPassedSteps(notes, notes.step + 1) : notes;
+}
+
+/** Loads a learner's notes. `round` is the class's current round. */
 export async function openNotebook(file: string, round: number): Promise<Notebook> {
   const schedule = createLimiter();
   const saved = await readFile(file, "utf8")
     .then((text) => JSON.parse(text) as Partial<LearnerNotes>)
     .catch(() => undefined);
-  // Files from earlier releases have no `round`, and count as round 0.
-  let notes: LearnerNotes = { ...emptyNotes(saved ? 0 : round, 0), ...saved, since: Date.now() };
-  // Earlier releases noted a passed check only as an empty list of failures.
-  if (notes.missing?.length === 0 && notes.lab?.isExam === false && notes.passedSteps === undefined)
-    notes = recordPassedSteps(notes, notes.step + 1);
+  let notes = restoreNotes(saved, round);
+
   let lastWrite = Promise.resolve();
   function write(next: LearnerNotes): Promise<void> {
     notes = next;
@@ -147,6 +158,7 @@ export async function openNotebook(file: string, round: number): Promise<Noteboo
     lastWrite = written.catch(() => {});
     return written;
   }
+
   return {
     get current() {
       return notes;

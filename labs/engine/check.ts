@@ -80,8 +80,9 @@ export interface LabCheckContext {
  * instead, without access to the learner's files.
  */
 async function runCheck(script: string, { desk, home }: LabCheckContext): Promise<ScriptResult> {
-  if (!home || (await home.findUnsupported(script))) return run(script, desk);
-  return home.runCheck(script);
+  if (!home) return run(script, desk);
+  const unsupportedReason = await home.findUnsupported(script);
+  return unsupportedReason ? run(script, desk) : home.runCheck(script);
 }
 
 async function getObjects(getArgs: string, { api, desk }: LabCheckContext): Promise<GetResult> {
@@ -122,6 +123,7 @@ export async function replaceMissingRecord(
   return undefined;
 }
 
+/** Evaluates a check's `holds` expression. Only the variables that the expression uses are fetched. */
 async function expressionHolds(
   { get = "", holds = "false" }: LabCheck,
   object: unknown,
@@ -133,8 +135,9 @@ async function expressionHolds(
     if (name === "before") {
       variables.before = await savedUids(context.api, context.progress.step, get);
       if (!variables.before) return false;
-    } else if (Object.hasOwn(VARIABLES, name))
+    } else if (Object.hasOwn(VARIABLES, name)) {
       variables[name] = await VARIABLES[name](object as ApiObject, context.api);
+    }
   }
   return evaluate(program, variables) === true;
 }
@@ -145,6 +148,7 @@ async function evaluateCheck(check: LabCheck, context: LabCheckContext): Promise
     const isMatch = stdout.trim() === String(check.prints).trim() && !timedOut;
     return isMatch ? undefined : { check, output: stdout, error: stderr };
   }
+
   const result = await getObjects(check.get ?? "", context);
   if ("error" in result) return { check, error: result.error };
   return (await expressionHolds(check, result.object, context)) ? undefined : { check };
@@ -152,7 +156,10 @@ async function evaluateCheck(check: LabCheck, context: LabCheckContext): Promise
 
 /** Whether all checks succeed at this moment. Stops at the first that fails. */
 export async function isDone({ checks }: StepDefinition, context: LabCheckContext): Promise<boolean> {
-  for (const check of checks) if (await evaluateCheck(check, context)) return false;
+  for (const check of checks) {
+    const failure = await evaluateCheck(check, context);
+    if (failure) return false;
+  }
   return true;
 }
 
@@ -185,7 +192,8 @@ export async function pollChecks(
   const deadline = performance.now() + timeoutMs;
   let lastChange = { revision: "", since: 0 };
   for (let pauseMs = MIN_POLL_MS; performance.now() < deadline; pauseMs = Math.min(1.5 * pauseMs, MAX_POLL_MS)) {
-    if (await withLimit(desk, () => isDone(step, context))) return [];
+    const hasPassed = await withLimit(desk, () => isDone(step, context));
+    if (hasPassed) return [];
     if (quietMs !== undefined) {
       const revision = await fetchRevision(context);
       if (revision !== lastChange.revision) lastChange = { revision, since: performance.now() };

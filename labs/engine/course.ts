@@ -24,7 +24,8 @@ export async function loadSession(api: ClusterApi, env: NodeJS.ProcessEnv): Prom
 
 /** Throws while an exam is in progress, because exams offer no help. */
 function assertNotInExam(session: LabSession): void {
-  if (session.lab.exam && session.progress.finished === 0) throw new UserError(phrasesFor(localized(session)).inExam);
+  const hasEnded = session.progress.finished !== 0;
+  if (session.lab.exam && !hasEnded) throw new UserError(phrasesFor(localized(session)).inExam);
 }
 
 /** Whether every step of a lab has been passed. Always false for an exam. */
@@ -34,7 +35,9 @@ export const hasPassedAll = ({ lab, progress }: Pick<LabSession, "lab" | "progre
 /** Records that the current step has passed. If it is the last step, also marks the lab as finished. */
 export async function recordPass({ api, lab, progress }: LabSession): Promise<void> {
   const passedSteps = progress.step + 1;
-  if (lab.exam || passedSteps <= progress.passedSteps || passedSteps > lab.steps.length) return;
+  const isAlreadyRecorded = passedSteps <= progress.passedSteps;
+  const isPastLastStep = passedSteps > lab.steps.length;
+  if (lab.exam || isAlreadyRecorded || isPastLastStep) return;
   await savePassedSteps(api, passedSteps);
   if (passedSteps === lab.steps.length) await markDone(progress);
 }
@@ -79,7 +82,11 @@ export function solutions(session: LabSession): readonly { readonly title: strin
  */
 export async function solveStep(session: LabSession): Promise<{ readonly solved: LabSession; readonly ran?: string }> {
   const step = stepAt(session);
-  if (!step || (await waitForStep(session, 0)).length === 0) return { solved: session };
+  if (!step) return { solved: session };
+  // With a timeout of 0, the checks run only once.
+  const failures = await waitForStep(session, 0);
+  if (failures.length === 0) return { solved: session };
+
   const restarted = await restartStep(session);
   const { code, stderr } = await run(step.solution, restarted.desk);
   if (code !== 0) throw new UserError(phrasesFor(restarted.progress).cannotSolve(stderr.trim()));
@@ -112,7 +119,10 @@ export async function goTo(session: LabSession, number: number): Promise<LabSess
 export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
   const labs = await builtInLabs();
   const index = labs.findIndex((lab) => lab.name === name);
-  return [...labs.slice(index + 1), ...labs.slice(0, Math.max(index, 0))].find((lab) => !isDone(lab));
+  // A lab that is not built in has the index -1, so the search starts at the first lab.
+  const laterLabs = labs.slice(index + 1);
+  const earlierLabs = labs.slice(0, Math.max(index, 0));
+  return [...laterLabs, ...earlierLabs].find((lab) => !isDone(lab));
 }
 
 /** Ends and scores an exam. If it has already ended, returns the saved result. */
@@ -136,6 +146,7 @@ export async function restartStep(session: LabSession): Promise<LabSession> {
   const { api } = session;
   if (session.lab.exam && stepAt(session)?.namespace) await prepareStep(session, session.progress.step);
   else await restoreStep(api);
+
   // Keep the current values of these fields, which may have changed since the snapshot.
   const { lab, desk, language, passedSteps, finished, score } = session.progress;
   const progress = {

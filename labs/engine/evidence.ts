@@ -17,7 +17,10 @@ const shorten = (line: string): string => (line.length > MAX_LINE_LENGTH ? `${li
 
 /** Returns the first error message, because later ones usually follow from it. */
 export function firstError({ error = "" }: CheckFailure): string[] {
-  for (const [line] of error.matchAll(/\S.*/g)) if (!KUBECTL_NOTICE.test(line)) return [shorten(line)];
+  // The pattern matches each non-blank line, without its indentation.
+  for (const [line] of error.matchAll(/\S.*/g)) {
+    if (!KUBECTL_NOTICE.test(line)) return [shorten(line)];
+  }
   return [];
 }
 
@@ -59,9 +62,14 @@ export function failureMessage(lab: Lab, progress: Progress, { check, wasRecordM
   return textsAt(lab, progress)?.missing.get(check.name) ?? check.name;
 }
 
+/**
+ * Finds evidence for a failure: what the object is waiting for (`why`), or else the check's output and error (`found`).
+ * A `quiet` check shows only its error.
+ */
 async function findEvidence(session: LabSession, failure: CheckFailure): Promise<Omit<CheckMessage, "text">> {
   if (failure.wasRecordMissing) return {};
   if (failure.check.quiet) return { found: firstError(failure).join("\n") };
+
   const reasons = await explainFailure(session, failure);
   if (reasons.length > 0) return { why: reasons.join("\n") };
   const comparison = compareOutput(failure, phrasesFor(localized(session)));

@@ -35,8 +35,8 @@ const en = {
   practise: "To practise what you missed:",
   passed: "passed",
   notPassed: "not passed",
-  points: (points: number, all: number, took: number, minutes: number, pass: number) =>
-    `${points} of ${all} points in ${took} of ${minutes} minutes; ${pass}% needed to pass`,
+  points: (points: number, maxPoints: number, minutesTaken: number, minutesAllowed: number, passPercent: number) =>
+    `${points} of ${maxPoints} points in ${minutesTaken} of ${minutesAllowed} minutes; ${passPercent}% needed to pass`,
 };
 
 export type LabPhrases = typeof en;
@@ -77,8 +77,8 @@ const ko: LabPhrases = {
   practise: "부족한 점을 연습하려면:",
   passed: "합격",
   notPassed: "불합격",
-  points: (points, all, took, minutes, pass) =>
-    `${all}점 중 ${points}점, ${minutes}분 중 ${took}분; ${pass}% 이상이면 합격입니다`,
+  points: (points, maxPoints, minutesTaken, minutesAllowed, passPercent) =>
+    `${maxPoints}점 중 ${points}점, ${minutesAllowed}분 중 ${minutesTaken}분; ${passPercent}% 이상이면 합격입니다`,
 };
 
 /** Returns the messages for a language, falling back to English. */

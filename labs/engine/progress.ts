@@ -34,6 +34,8 @@ export interface Progress {
 /** The indexes of each exam task's failed checks, or undefined for a task that was never started. */
 export type ExamScore = readonly (readonly number[] | undefined)[];
 
+const parseIndexes = (text: string): number[] => text.split(",").filter(Boolean).map(Number);
+
 const NOT_BEGUN = "-";
 /**
  * Serializes a score, with ";" between tasks and "," between the indexes of failed checks. For example, `;0,2;-` means
@@ -41,7 +43,7 @@ const NOT_BEGUN = "-";
  */
 const formatScore = (score: ExamScore): string => score.map((failed) => failed?.join(",") ?? NOT_BEGUN).join(";");
 const readScore = (text: string): ExamScore =>
-  text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : failed.split(",").filter(Boolean).map(Number)));
+  text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : parseIndexes(failed)));
 
 export const initialProgress = (lab: Lab, desk: string, language: string): Progress => ({
   lab: labReference(lab),
@@ -71,16 +73,19 @@ export async function loadProgress(api: ClusterApi): Promise<Progress> {
   return parseProgress((await requireSuccess(Promise.resolve({ code, body }))).data);
 }
 
+function parsePreparedTasks(data: Readonly<Record<string, string>>): number[] {
+  if (data.prepared !== undefined) return parseIndexes(data.prepared);
+  // Earlier versions did not store `prepared`. They prepared all tasks in order, up to the current one.
+  const count = Math.min(Number(data.step) + 1, MAX_STEPS);
+  return Array.from({ length: count }, (_, i) => i);
+}
+
 function parseProgress(data: Readonly<Record<string, string>>): Progress {
   return {
     lab: data.lab,
     step: Number(data.step),
     passedSteps: Number(data.passedSteps) || 0,
-    // Earlier versions did not store `prepared`, because they prepared tasks in order.
-    prepared:
-      data.prepared === undefined
-        ? Array.from({ length: Math.min(Number(data.step) + 1, MAX_STEPS) }, (_, i) => i)
-        : data.prepared.split(",").filter(Boolean).map(Number),
+    prepared: parsePreparedTasks(data),
     begun: Number(data.begun),
     hints: Number(data.hints),
     language: data.language,
@@ -93,11 +98,15 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
 
 export type StepProgress = Pick<Progress, "step" | "passedSteps" | "begun">;
 
+const isProgressConfigMap = ({ metadata }: ConfigMap): boolean =>
+  metadata.namespace === "kube-system" && metadata.name === NAME;
+
 /** Returns the step in the progress ConfigMap, or undefined for any other object. */
-export const parseStep = ({ metadata, data }: ConfigMap): StepProgress | undefined =>
-  metadata.namespace === "kube-system" && metadata.name === NAME
-    ? { step: Number(data?.step), passedSteps: Number(data?.passedSteps), begun: Number(data?.begun) }
-    : undefined;
+export function parseStep(configMap: ConfigMap): StepProgress | undefined {
+  if (!isProgressConfigMap(configMap)) return undefined;
+  const { data } = configMap;
+  return { step: Number(data?.step), passedSteps: Number(data?.passedSteps), begun: Number(data?.begun) };
+}
 
 export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {
   const data = Object.fromEntries(Object.entries(progress).map(([name, value]) => [name, String(value)]));
@@ -127,8 +136,9 @@ export function keepProgress({ informers }: Pick<Cluster, "informers">, api: Clu
   let saved = Promise.resolve();
   informers.informer(CONFIG_MAPS).handle({
     delete(object) {
-      // if this fails, the next read of the progress reports that it is missing
-      if (parseStep(object)) saved = saveProgress(api, parseProgress(object.data ?? {})).catch(() => {});
+      if (!isProgressConfigMap(object)) return;
+      // Ignore a failure to save. The next read of the progress then reports that no lab has been started.
+      saved = saveProgress(api, parseProgress(object.data ?? {})).catch(() => {});
     },
   });
   return () => saved;

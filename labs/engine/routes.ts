@@ -38,6 +38,17 @@ async function describeCourse(
   const isFinished = hasPassedAll(session);
   const next = isFinished ? await after?.() : undefined;
   const hints = texts?.hints.slice(0, progress.hints) ?? [];
+  const currentStep = texts && {
+    title: texts.title,
+    text: texts.text,
+    subjects: findSubjects(lab.steps[progress.step]),
+  };
+  const exam = lab.exam && {
+    minutesLeft: minutesLeft(lab, progress),
+    finished: progress.finished > 0,
+    tasks: steps.map((task) => task.title),
+  };
+
   return {
     name: lab.name,
     title,
@@ -46,19 +57,9 @@ async function describeCourse(
     passedSteps: progress.passedSteps,
     begun: progress.begun,
     steps: lab.steps.length,
-    ...(texts
-      ? { now: { title: texts.title, text: texts.text, subjects: findSubjects(lab.steps[progress.step]) } }
-      : {}),
+    ...(currentStep ? { now: currentStep } : {}),
     ...(isFinished ? { recap: steps.map((step) => ({ title: step.title, why: step.why })) } : {}),
-    ...(lab.exam
-      ? {
-          exam: {
-            minutesLeft: minutesLeft(lab, progress),
-            finished: progress.finished > 0,
-            tasks: steps.map((task) => task.title),
-          },
-        }
-      : {}),
+    ...(exam ? { exam } : {}),
     ...(next ? { next: { name: next.name, title: inLanguage(next, progress.language).title } } : {}),
     ...(after ? { again: `mockube lab start ${labReference(lab)} --again` } : {}),
     terminal,
@@ -106,6 +107,7 @@ const solutionText = (session: LabSession): string =>
     .map(({ title, commands }) => (session.lab.exam ? `# ${title}\n${commands}` : commands))
     .join("\n\n");
 
+/** Returns the `language` query parameter, if it is a two-letter code. */
 export const requestedLanguage = (query: URLSearchParams): string | undefined =>
   /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0];
 
@@ -113,31 +115,35 @@ export const requestedLanguage = (query: URLSearchParams): string | undefined =>
 export function labRoutes(options: LabRouteOptions): ControlRoutes {
   const { onChecked, reset = restartStep } = options;
   const lastCheck = createLastCheck();
-  const session = async (query: URLSearchParams): Promise<LabSession> => ({
+
+  const loadSession = async (query: URLSearchParams): Promise<LabSession> => ({
     ...(await options.session()),
     language: requestedLanguage(query),
   });
+
   function recordCheck(current: LabSession, failures: readonly CheckFailure[]): void {
     lastCheck.record(current, failures);
     // Report failures in the lab's language, which the teacher's board uses.
     onChecked?.(failures.map((failure) => failureMessage(current.lab, current.progress, failure)));
   }
+
   async function describeCourseWithLastCheck(current: LabSession): Promise<LabCourse> {
     const checked = await lastCheck.resultFor(current);
     return { ...(await describeCourse(current, options)), ...(checked ? { checked } : {}) };
   }
+
   return {
-    "GET lab": async (query) => describeCourseWithLastCheck(await session(query)),
+    "GET lab": async (query) => describeCourseWithLastCheck(await loadSession(query)),
     async "POST lab/check"(query) {
-      const current = await session(query);
+      const current = await loadSession(query);
       const failures = await checkStep(current);
       recordCheck(current, failures);
       return (await lastCheck.resultFor(current)) as CheckResult;
     },
-    "POST lab/hint": async (query) => nextHint(await session(query)),
-    "GET lab/solution": async (query) => ({ commands: solutionText(await session(query)) }),
+    "POST lab/hint": async (query) => nextHint(await loadSession(query)),
+    "GET lab/solution": async (query) => ({ commands: solutionText(await loadSession(query)) }),
     async "POST lab/next"(query) {
-      const current = await session(query);
+      const current = await loadSession(query);
       // A passed step is checked again, because the next one builds on the cluster's state.
       const needsCheck = !current.lab.exam && !hasPassedAll(current);
       const failures = needsCheck ? await checkStep(current) : [];
@@ -145,9 +151,15 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
       recordCheck(current, failures);
       throw new UserError(phrasesFor(localized(current)).notDone);
     },
-    "POST lab/step": async (query) =>
-      describeCourseWithLastCheck(await goTo(await session(query), Number(requiredParameter(query, "number")))),
-    "POST lab/reset": async (query) => describeCourseWithLastCheck(await reset(await session(query))),
-    "POST lab/finish": async (query): Promise<ExamSummary> => finishExam(await session(query)),
+    async "POST lab/step"(query) {
+      const current = await loadSession(query);
+      const taskNumber = Number(requiredParameter(query, "number"));
+      return describeCourseWithLastCheck(await goTo(current, taskNumber));
+    },
+    async "POST lab/reset"(query) {
+      const current = await loadSession(query);
+      return describeCourseWithLastCheck(await reset(current));
+    },
+    "POST lab/finish": async (query): Promise<ExamSummary> => finishExam(await loadSession(query)),
   };
 }

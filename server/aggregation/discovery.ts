@@ -69,6 +69,19 @@ function toAggregatedDiscovery(legacyResources: readonly APIResource[]): readonl
     });
 }
 
+/** Picks one group version out of an aggregated discovery document. */
+function extractGroupVersion(body: Buffer, group: string, version: string): DiscoveredVersion {
+  const { items = [] } = JSON.parse(body.toString()) as { readonly items?: readonly AggregatedGroup[] };
+  const discoveredVersion = items
+    .find(({ metadata }) => metadata?.name === group)
+    ?.versions?.find((candidate) => candidate.version === version);
+  const resources = discoveredVersion?.resources?.map((resource) => ({
+    ...withResponseKind(resource),
+    ...(resource.subresources ? { subresources: resource.subresources.map(withResponseKind) } : {}),
+  }));
+  return { version, ...(resources ? { resources } : {}) };
+}
+
 /**
  * Fetches the resources of a group version, falling back to legacy discovery. Throws if the server does not respond or
  * the response is invalid.
@@ -80,17 +93,10 @@ export async function discover(
 ): Promise<DiscoveredVersion> {
   const transport = getTransport();
   const rootResponse = await get(transport, "/apis", ACCEPT);
-  if (rootResponse.status === 200 && rootResponse.type.includes(DISCOVERY_LIST_PARAMETER)) {
-    const { items = [] } = JSON.parse(rootResponse.body.toString()) as { readonly items?: readonly AggregatedGroup[] };
-    const discoveredVersion = items
-      .find(({ metadata }) => metadata?.name === group)
-      ?.versions?.find((candidate) => candidate.version === version);
-    const resources = discoveredVersion?.resources?.map((resource) => ({
-      ...withResponseKind(resource),
-      ...(resource.subresources ? { subresources: resource.subresources.map(withResponseKind) } : {}),
-    }));
-    return { version, ...(resources ? { resources } : {}) };
-  }
+  const supportsAggregatedDiscovery =
+    rootResponse.status === 200 && rootResponse.type.includes(DISCOVERY_LIST_PARAMETER);
+  if (supportsAggregatedDiscovery) return extractGroupVersion(rootResponse.body, group, version);
+
   const path = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
   const { status, body } = await get(transport, path, "application/json");
   if (status !== 200) throw new Error(`failed to download legacy discovery for ${path}: ${status}`);

@@ -47,7 +47,9 @@ const RETRY_WINDOW_MS = 5000;
 
 interface AggregatorOptions {
   readonly store: StoreView;
+  /** How to reach the Services that APIServices name. */
   readonly routing?: ServiceRouting;
+  /** Returns the front-proxy client certificate, which this server presents to aggregated servers. */
   readonly identity?: (() => Identity | undefined) | undefined;
   /** The name of an APIService, such as the one for metrics.k8s.io, whose API this server implements itself. */
   readonly own?: string;
@@ -61,6 +63,7 @@ const DISCOVERY_TIMEOUT_MS = 5000;
 interface AggregatedRequest {
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
+  /** For each request that is being proxied, a function that ends it. */
   readonly open: Set<() => void>;
   readonly user: UserInfo;
 }
@@ -78,6 +81,18 @@ function encodedQuery(url: string): string {
   const params = new URLSearchParams(url.slice(queryStart + 1));
   params.sort();
   return `?${params.toString().replaceAll("*", "%2A").replaceAll("%7E", "~")}`;
+}
+
+/** Makes one attempt of an availability check. Resolves to an error message, or to undefined on success. */
+function probeServer(transport: ProxyTransport, path: string): Promise<string | undefined> {
+  const url = `https://${transport.host}${path}`;
+  return get(transport, path).then(
+    ({ status }) =>
+      status >= 200 && status < 300
+        ? undefined
+        : `failing or missing response from ${url}: bad status from ${url}: ${status}`,
+    (error) => `failing or missing response from ${url}: Get "${url}": ${publicMessage(error)}`,
+  );
 }
 
 export class Aggregator {
@@ -113,6 +128,7 @@ export class Aggregator {
     const { request, reply } = call;
     const registered = this.findApiService(group, version);
     if (!registered?.available) return sendPlainText(reply, 503, "service unavailable");
+
     let transport: ProxyTransport;
     try {
       transport = this.resolveBackend(registered.spec, user);
@@ -121,17 +137,19 @@ export class Aggregator {
         ? sendPlainText(reply, 500, error.message)
         : sendPlainText(reply, 503, "service unavailable");
     }
+
     const [pathname = ""] = request.url.split("?", 1);
     const path = escapePath(decodeURIComponent(pathname));
     const query = encodedQuery(request.url);
     const connection = getUpgradeConnection(request.raw);
     // A path of three segments, /apis/<group>/<version>, is a discovery request. Time it out quickly, because every
     // client sends these first.
-    if (pathname.split("/").filter(Boolean).length === 3) transport = { ...transport, timeoutMs: DISCOVERY_TIMEOUT_MS };
+    const isDiscovery = pathname.split("/").filter(Boolean).length === 3;
+    if (isDiscovery) transport = { ...transport, timeoutMs: DISCOVERY_TIMEOUT_MS };
+
     try {
-      await (connection
-        ? upgrade(call, transport, connection, path + query)
-        : forward(call, transport, { path, query, prefix: "" }));
+      if (connection) await upgrade(call, transport, connection, path + query);
+      else await forward(call, transport, { path, query, prefix: "" });
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       await sendPlainText(reply, 503, error.message);
@@ -155,6 +173,7 @@ export class Aggregator {
   async check({ group = "", version = "", ...rest }: APIServiceSpec): Promise<string | undefined> {
     const name = `${version}.${group}`;
     if (name === this.options.own && !this.isOutside(rest)) return undefined;
+
     // "v1." is the APIService of the core group.
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
     let failure: string | undefined;
@@ -162,20 +181,14 @@ export class Aggregator {
     for (let attempt = 0; attempt < MAX_CHECK_ATTEMPTS && performance.now() - startTime < RETRY_WINDOW_MS; attempt++) {
       try {
         const transport = this.resolveBackend({ ...rest, group, version }, AGGREGATOR_USER);
-        const url = `https://${transport.host}${path}`;
-        failure = await get(transport, path).then(
-          ({ status }) =>
-            status >= 200 && status < 300
-              ? undefined
-              : `failing or missing response from ${url}: bad status from ${url}: ${status}`,
-          (error) => `failing or missing response from ${url}: Get "${url}": ${publicMessage(error)}`,
-        );
+        failure = await probeServer(transport, path);
       } catch (error) {
         return publicMessage(error);
       }
       if (failure === undefined) break;
     }
-    // discard the caches, because the server's resources may have changed
+
+    // Discard the caches, because the server's resources may have changed.
     this.discoveryCache.delete(name);
     this.openApiCache.delete(name);
     // The APIService's status does not show the result of this check yet.
@@ -214,10 +227,10 @@ export class Aggregator {
   async empty(namespace: string): Promise<RemainingAggregatedContent> {
     const results = await Promise.all(
       this.availableServices().map(async (spec): Promise<RemainingAggregatedContent> => {
-        const cached = await this.fetchDiscovery(spec.group, spec.version);
-        return cached
-          ? deleteNamespaceContent(this.resolveBackend(spec, NAMESPACE_CONTROLLER), spec.group, cached, namespace)
-          : { remaining: new Map(), errors: [] };
+        const discovered = await this.fetchDiscovery(spec.group, spec.version);
+        if (!discovered) return { remaining: new Map(), errors: [] };
+        const transport = this.resolveBackend(spec, NAMESPACE_CONTROLLER);
+        return deleteNamespaceContent(transport, spec.group, discovered, namespace);
       }),
     );
     return {
@@ -231,23 +244,24 @@ export class Aggregator {
    * Errors use client-go's wording, with `about` as the name of the resource.
    */
   async read({ group, version, path, query, about }: AggregatedApiRequest): Promise<string> {
-    const registered = this.findApiService(group, version);
-    const target = `${escapePath(`/apis/${group}/${version}/${path}`)}${encodedQuery(`?${new URLSearchParams(query)}`)}`;
-    const fetchResponse = async (): Promise<AggregatedResponse> => {
-      if (!registered) return emptyResponse(404);
-      try {
-        return registered.available
-          ? await get(this.resolveBackend(registered.spec, AUTOSCALER), target, "application/json")
-          : emptyResponse(503);
-      } catch {
-        // report 503, as a proxied request would
-        return emptyResponse(503);
-      }
-    };
-    const { status, type, body } = await fetchResponse();
+    const escapedPath = escapePath(`/apis/${group}/${version}/${path}`);
+    const queryText = encodedQuery(`?${new URLSearchParams(query)}`);
+    const { status, type, body } = await this.getAsAutoscaler(group, version, escapedPath + queryText);
     const text = body.toString();
     if (status < 200 || status > 206) throw new Error(responseErrorText(status, type, text, `get ${about}`));
     return text;
+  }
+
+  private async getAsAutoscaler(group: string, version: string, target: string): Promise<AggregatedResponse> {
+    const registered = this.findApiService(group, version);
+    if (!registered) return emptyResponse(404);
+    if (!registered.available) return emptyResponse(503);
+    try {
+      return await get(this.resolveBackend(registered.spec, AUTOSCALER), target, "application/json");
+    } catch {
+      // Report 503, as a proxied request would.
+      return emptyResponse(503);
+    }
   }
 
   /** Returns an aggregated server's resources, possibly cached, or undefined if it does not respond. */

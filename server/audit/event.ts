@@ -22,8 +22,12 @@ export interface AuditRecord {
 /** The two formats of the audit log. Sources: apiserver plugin/pkg/audit/log backend.go, pkg/audit format.go. */
 export const FORMATS = {
   // Joins the parts into one JSON object, by dropping the closing brace of `head` and the opening brace of `tail`.
-  json: ({ head, requestObject, responseObject, tail }: AuditRecord): string =>
-    `${goJson(head).slice(0, -1)}${jsonMember("requestObject", requestObject)}${jsonMember("responseObject", responseObject)},${goJson(tail).slice(1)}\n`,
+  json({ head, requestObject, responseObject, tail }: AuditRecord): string {
+    const opening = goJson(head).slice(0, -1);
+    const objects = jsonMember("requestObject", requestObject) + jsonMember("responseObject", responseObject);
+    const closing = goJson(tail).slice(1);
+    return `${opening}${objects},${closing}\n`;
+  },
   legacy({ head, tail }: AuditRecord): string {
     const { user, impersonatedUser, objectRef, responseStatus, sourceIPs } = head;
     const list = (groups: readonly string[]): string => groups.map(quote).join(",");
@@ -61,6 +65,7 @@ let cachedText = "";
 /** Formats a metav1.MicroTime. The last result is cached, because consecutive calls usually pass the same time. */
 export function microTime(ms: number): string {
   if (ms !== cachedMs) {
+    // Extend the milliseconds to microseconds, before the final `Z`.
     cachedText = `${new Date(ms).toISOString().slice(0, -1)}000Z`;
     cachedMs = ms;
   }
@@ -95,8 +100,8 @@ export const sorted = <T>(map: Readonly<Record<string, T>>): Record<string, T> =
 export function withoutManagedFields(text: string): string {
   if (!text.includes('"managedFields"')) return text;
   const value = parseExactly(text) as ManagedObject;
-  for (const item of [value, ...(value.items ?? []), ...(value.rows ?? []).map(({ object }) => object)])
-    delete item?.metadata?.managedFields;
+  const tableObjects = (value.rows ?? []).map(({ object }) => object);
+  for (const item of [value, ...(value.items ?? []), ...tableObjects]) delete item?.metadata?.managedFields;
   return escaped(stringifyLossless(value));
 }
 

@@ -31,6 +31,15 @@ const MEGABYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
 const STDOUT_FD = 1;
 
+/** Creates the file and its folder if they are missing, and returns the file's size. */
+async function ensureLogFile(file: string): Promise<number> {
+  await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
+  const handle = await open(file, "a", 0o600);
+  const { size } = await handle.stat();
+  await handle.close();
+  return size;
+}
+
 /**
  * Opens a file to which lines are appended. Old files are named and kept like kube-apiserver's:
  * `audit-2026-07-01T08-00-00.000.log` (lumberjack). Throws if the file cannot be written.
@@ -38,14 +47,9 @@ const STDOUT_FD = 1;
 export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   const { path: file, mode, maxSize, onError } = options;
   const isFile = file !== "-";
-  let size = 0;
-  if (isFile) {
-    await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
-    const handle = await open(file, "a", 0o600);
-    size = (await handle.stat()).size;
-    await handle.close();
-  }
-  // pino's writer, sonic-boom, keeps one write in flight and batches the lines that arrive meanwhile
+  let size = isFile ? await ensureLogFile(file) : 0;
+
+  // pino's writer, sonic-boom, keeps one write in flight, and batches the lines that arrive meanwhile.
   const { destination } = (await import("pino")).default;
   const stream = destination({
     dest: isFile ? file : STDOUT_FD,
@@ -55,6 +59,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   });
   // Wait until the file is open. Otherwise, a long first line would trigger a rotation before the line is written.
   const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
+
   // Only the first error is reported, until the stream drains again.
   let hasReportedError = false;
   const reportError = (error: Error): void => {
@@ -62,7 +67,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
     hasReportedError = true;
   };
   stream.on("error", (error) => {
-    // let stdout's existing listeners handle errors such as a closed pipe
+    // Let stdout's existing listeners handle errors such as a closed pipe.
     if (!isFile && process.stdout.listenerCount("error") > 0) process.stdout.emit("error", error);
     else reportError(error);
   });
@@ -80,17 +85,20 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
     size = 0;
     await removeOldBackups(options, Date.now());
   };
+  const startRotationIfIdle = (): void => {
+    rotation ??= rotate()
+      .catch(reportError)
+      .finally(() => {
+        rotation = undefined;
+      });
+  };
+
   return {
     write(line) {
       const sanitized = escapeJsonControls(line);
       stream.write(sanitized);
       size += sanitized.length;
-      if (isFile && maxSize > 0 && size >= maxSize * MEGABYTE)
-        rotation ??= rotate()
-          .catch(reportError)
-          .finally(() => {
-            rotation = undefined;
-          });
+      if (isFile && maxSize > 0 && size >= maxSize * MEGABYTE) startRotationIfIdle();
     },
     async close() {
       await rotation;
@@ -126,7 +134,8 @@ async function removeOldBackups({ path: file, maxBackup, maxAge }: LogFileOption
 }
 
 /** Reads the time in a file name: `2026-07-01T08-00-00.000`. */
-const parseBackupTime = (text: string): number =>
-  /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/.test(text)
-    ? Date.parse(`${text.slice(0, 10)}T${text.slice(11).replaceAll("-", ":")}Z`)
-    : Number.NaN;
+function parseBackupTime(text: string): number {
+  if (!/^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/.test(text)) return Number.NaN;
+  const [date, time] = text.split("T");
+  return Date.parse(`${date}T${time.replaceAll("-", ":")}Z`);
+}

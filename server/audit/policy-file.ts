@@ -36,13 +36,14 @@ export function checkPolicy({ rules, omitStages }: Policy): void {
 async function decode(text: string, warn: (text: string) => void): Promise<Policy> {
   const document = await readDocument(text);
   const { group, version, kind } = document.gvk;
-  // without a version, the file is decoded into the internal type
+  // Upstream decodes a file without a version into its internal type, and then rejects that type.
   if (version === "" || (group === GROUP && version === "__internal"))
     throw new Error(`unknown group version field ${GROUP}/__internal, Kind=Policy in policy`);
-  if (group !== GROUP || version !== "v1" || !(kind === "" || KINDS.includes(kind)))
-    throw createNotRegisteredError(document.gvk);
+  const isKnownKind = kind === "" || KINDS.includes(kind);
+  if (group !== GROUP || version !== "v1" || !isKnownKind) throw createNotRegisteredError(document.gvk);
   if (kind !== "" && kind !== "Policy")
     throw new DecodeError(`converting (v1.${kind}) to (audit.Policy): unknown conversion`);
+
   const { object, strictErrors } = document.decode(POLICY);
   if (strictErrors.length)
     warn(
@@ -58,6 +59,15 @@ const stageErrors = (stages: readonly string[] = [], field: string): FieldError[
       : [invalid(`${field}[${i}]`, stage, `allowed stages are ${STAGES.join(",")}`)],
   );
 
+function nonResourceUrlErrors(url: string, field: string): FieldError[] {
+  if (url === "*") return [];
+  const errors: FieldError[] = [];
+  if (!url.startsWith("/")) errors.push(invalid(field, url, "non-resource URL rules must begin with a '/' character"));
+  if (url.slice(0, -1).includes("*"))
+    errors.push(invalid(field, url, "non-resource URL wildcards '*' must be the final character of the rule"));
+  return errors;
+}
+
 function ruleErrors(
   { level, nonResourceURLs = [], resources = [], namespaces = [], omitStages }: PolicyRule,
   field: string,
@@ -65,31 +75,26 @@ function ruleErrors(
   const errors: FieldError[] = [];
   if (!level) errors.push(required(`${field}.level`));
   else if (!(LEVELS as readonly string[]).includes(level)) errors.push(notSupported(`${field}.level`, level, LEVELS));
-  const urls = `${field}.nonResourceURLs`;
-  for (const [i, url] of nonResourceURLs.entries()) {
-    if (url === "*") continue;
-    if (!url.startsWith("/"))
-      errors.push(invalid(`${urls}[${i}]`, url, "non-resource URL rules must begin with a '/' character"));
-    if (url.slice(0, -1).includes("*"))
-      errors.push(
-        invalid(`${urls}[${i}]`, url, "non-resource URL wildcards '*' must be the final character of the rule"),
-      );
-  }
+
+  const urlsField = `${field}.nonResourceURLs`;
+  for (const [i, url] of nonResourceURLs.entries()) errors.push(...nonResourceUrlErrors(url, `${urlsField}[${i}]`));
   errors.push(
     ...resources.flatMap((group) => groupErrors(group, `${field}.resources`)),
     ...stageErrors(omitStages, `${field}.omitStages`),
   );
   if (nonResourceURLs.length && (resources.length || namespaces.length))
-    errors.push(invalid(urls, nonResourceURLs, "rules cannot apply to both regular resources and non-resource URLs"));
+    errors.push(
+      invalid(urlsField, nonResourceURLs, "rules cannot apply to both regular resources and non-resource URLs"),
+    );
   return errors;
 }
 
 function groupErrors({ group = "", resources = [], resourceNames = [] }: GroupResources, field: string): FieldError[] {
-  const errors = group === "" || group === "*" ? [] : nameIsDNSSubdomain(group, false);
-  return [
-    ...(errors.length ? [invalid(`${field}.group`, group, errors.join(","))] : []),
-    ...(resourceNames.length && !resources.length
-      ? [invalid(`${field}.resourceNames`, resourceNames, "using resourceNames requires at least one resource")]
-      : []),
-  ];
+  const errors: FieldError[] = [];
+  const isPrefix = false;
+  const nameProblems = group === "" || group === "*" ? [] : nameIsDNSSubdomain(group, isPrefix);
+  if (nameProblems.length) errors.push(invalid(`${field}.group`, group, nameProblems.join(",")));
+  if (resourceNames.length && !resources.length)
+    errors.push(invalid(`${field}.resourceNames`, resourceNames, "using resourceNames requires at least one resource"));
+  return errors;
 }

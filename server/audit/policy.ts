@@ -41,16 +41,16 @@ export function createPolicyEvaluator({
   omitStages = [],
   omitManagedFields = false,
 }: Policy): (request: AuditAttributes) => RequestAuditConfig {
-  const verdicts = (rules ?? []).map((rule) => ({
+  const configByRule = (rules ?? []).map((rule) => ({
     rule,
-    verdict: {
+    config: {
       level: rule.level as AuditLevel,
       omitStages: [...omitStages, ...(rule.omitStages ?? [])],
       omitManagedFields: rule.omitManagedFields ?? omitManagedFields,
     },
   }));
   const defaultConfig: RequestAuditConfig = { level: "None", omitStages, omitManagedFields };
-  return (request) => verdicts.find(({ rule }) => ruleMatches(rule, request))?.verdict ?? defaultConfig;
+  return (request) => configByRule.find(({ rule }) => ruleMatches(rule, request))?.config ?? defaultConfig;
 }
 
 /** Whether a rule's list restricts anything. An empty list matches every request. */
@@ -62,6 +62,8 @@ function ruleMatches(rule: PolicyRule, request: AuditAttributes): boolean {
   if (isNonEmpty(rule.users) && !(user && rule.users.includes(user.name))) return false;
   if (isNonEmpty(rule.userGroups) && !user?.groups.some((group) => rule.userGroups?.includes(group))) return false;
   if (isNonEmpty(rule.verbs) && !rule.verbs.includes(verb)) return false;
+
+  // A rule applies either to resources or to non-resource URLs, or to both if it names neither.
   if (isNonEmpty(rule.namespaces) || isNonEmpty(rule.resources))
     return (
       !isNonResourceRequest(request as AuthorizationAttributes) &&
@@ -72,8 +74,9 @@ function ruleMatches(rule: PolicyRule, request: AuditAttributes): boolean {
   return true;
 }
 
-const pathMatches = (url: string, path: string): boolean =>
-  url === "*" || url === path || (url.endsWith("*") && path.startsWith(url.replace(/\*+$/, "")));
+/** Matches a path against a pattern, in which a trailing `*` stands for any suffix. */
+const pathMatches = (pattern: string, path: string): boolean =>
+  pattern === "*" || pattern === path || (pattern.endsWith("*") && path.startsWith(pattern.replace(/\*+$/, "")));
 
 function ruleMatchesResource({ namespaces, resources }: PolicyRule, request: ResourceAttributes): boolean {
   if (isNonEmpty(namespaces) && !namespaces.includes(request.namespace)) return false;

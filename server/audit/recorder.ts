@@ -13,7 +13,7 @@ export interface AuditSink {
   emit(event: AuditRecord): void;
   /** If true, the sink gets the live record, which keeps changing while the request runs, instead of a copy. */
   readonly readsLazily?: boolean;
-  /** If true, the sink also gets the annotations of `diagnosis.ts`. */
+  /** If true, the sink also gets mockube's own annotations, which explain a request in the report of a failed test. */
   readonly wantsDiagnosis?: boolean;
   /** Milliseconds since the epoch, from the cluster's clock. */
   now(): number;
@@ -85,7 +85,8 @@ export class AuditRecorder implements AuditRecord {
   /** Adds an annotation to events logged at `level` or higher. */
   annotate(key: string, value: string, level?: AuditLevel): void {
     if (!this.sink.wantsDiagnosis && key.startsWith(DIAGNOSIS_PREFIX)) return;
-    if (this.state !== "ended" && (!level || this.isLevelEnabled(level))) this.annotations[key] = value;
+    if (this.state === "ended") return;
+    if (!level || this.isLevelEnabled(level)) this.annotations[key] = value;
   }
 
   /**
@@ -121,9 +122,15 @@ export class AuditRecorder implements AuditRecord {
     if (this.state !== "open") return;
     this.status = { ...(this.status ?? { metadata: {} }), code };
     const isAuthenticated = this.user !== undefined;
-    this.state = isAuthenticated ? "started" : "ended";
-    // Only a long-running request stays open. An ordinary authenticated request is complete once its headers are sent.
-    if (!isAuthenticated || this.isLongRunning) this.emit("ResponseStarted");
+    if (!isAuthenticated) {
+      this.state = "ended";
+      this.emit("ResponseStarted");
+      return;
+    }
+
+    this.state = "started";
+    // Only a long-running request stays open. An ordinary request is complete once its headers are sent.
+    if (this.isLongRunning) this.emit("ResponseStarted");
     else this.ended();
   }
 
@@ -131,6 +138,7 @@ export class AuditRecorder implements AuditRecord {
   ended(): void {
     if (this.state === "open") {
       this.status = { metadata: {}, status: "Success", message: "Connection closed early" };
+      // Unless the request is long-running, this call also ends it.
       this.started(200);
     }
     if (this.state === "ended") return;
@@ -147,6 +155,7 @@ export class AuditRecorder implements AuditRecord {
     this.verb = attributes.verb;
     if (!("path" in attributes)) {
       const { resource, namespace, name, group, subresource } = attributes as ResourceAttributes;
+      // `uid` and `resourceVersion` are filled in later. They are listed here to keep the fields in Go's order.
       this.objectRef = {
         resource: resource || undefined,
         namespace: namespace || undefined,
@@ -190,6 +199,7 @@ export class AuditRecorder implements AuditRecord {
     return { stage, head, requestObject, responseObject, tail };
   }
 
+  /** The event's fields that come before the request and response objects. */
   get head(): AuditRecord["head"] {
     const { auditRequest, impersonated } = this;
     const { constraint } = impersonated ?? {};
@@ -211,6 +221,7 @@ export class AuditRecorder implements AuditRecord {
     };
   }
 
+  /** The event's fields that come after the request and response objects. */
   get tail(): AuditRecord["tail"] {
     const { annotations } = this;
     return {

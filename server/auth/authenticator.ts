@@ -80,6 +80,33 @@ interface AuthenticatorConfig {
   onFailure?(reason: string): void;
 }
 
+/** Resolves a bearer token to its user, or throws InvalidCredentialsError. */
+type BearerTokenResolver = (token: string, annotate: AuthenticationRequest["note"]) => MaybePromise<UserInfo>;
+
+function authorizationHeaderAuthenticator(authenticateToken: BearerTokenResolver): RequestAuthenticator {
+  // Cache the last parsed header, because all requests of a connection repeat it.
+  let lastParsed: { readonly header: string; readonly token: string | undefined } | undefined;
+  return ({ headers: { authorization: header }, note: annotate }) => {
+    if (!header) return undefined;
+    if (lastParsed?.header !== header) lastParsed = { header, token: parseBearerToken(header) };
+    return lastParsed.token === undefined ? undefined : authenticateToken(lastParsed.token, annotate);
+  };
+}
+
+/** Reads the token from a WebSocket's list of subprotocols, where browsers put it because they cannot set headers. */
+function subprotocolAuthenticator(authenticateToken: BearerTokenResolver): RequestAuthenticator {
+  return ({ headers, note: annotate }) => {
+    const parsed = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
+    if (!parsed) return undefined;
+    if (parsed === "malformed") return reject("invalid base64.bearer.authorization token");
+    return then(authenticateToken(parsed.token, annotate), (user) => {
+      // Remove the token's subprotocol, so that it is never selected and echoed in the response.
+      headers["sec-websocket-protocol"] = parsed.protocols;
+      return user;
+    });
+  };
+}
+
 /**
  * Combines authenticators. The first success wins, so an invalid certificate does not matter if the token is valid.
  * Without a success, any invalid credential rejects the request.
@@ -91,43 +118,26 @@ export function createAuthenticator({
   anonymous = true,
   onFailure,
 }: AuthenticatorConfig): Authenticator {
-  const authenticateToken = (token: string, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
-    then(
-      firstSuccess(tokens, (authenticate) => authenticate(token, apiAudiences, annotate)),
-      (result) => result?.user ?? rejectToken(),
-    );
-  // cache the last parsed header, because a connection's requests all repeat it
-  let lastParsed: { readonly header: string; readonly token: string | undefined } | undefined;
-  const authenticateByHeader: RequestAuthenticator = ({ headers: { authorization: header }, note: annotate }) => {
-    if (!header) return undefined;
-    if (lastParsed?.header !== header) lastParsed = { header, token: parseBearerToken(header) };
-    return lastParsed.token === undefined ? undefined : authenticateToken(lastParsed.token, annotate);
+  const authenticateToken: BearerTokenResolver = (token, annotate) => {
+    const outcome = firstSuccess(tokens, (authenticate) => authenticate(token, apiAudiences, annotate));
+    return then(outcome, (result) => result?.user ?? rejectToken());
   };
-  /** Browsers cannot set headers for a WebSocket, so the token is in the list of protocols. */
-  const authenticateBySubprotocol: RequestAuthenticator = ({ headers, note: annotate }) => {
-    const parsed = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
-    if (!parsed) return undefined;
-    if (parsed === "malformed") return reject("invalid base64.bearer.authorization token");
-    return then(authenticateToken(parsed.token, annotate), (user) => {
-      // Remove the token's subprotocol, so that it is never selected and echoed in the response.
-      headers["sec-websocket-protocol"] = parsed.protocols;
-      return user;
+  const authenticators = [
+    ...requests,
+    authorizationHeaderAuthenticator(authenticateToken),
+    subprotocolAuthenticator(authenticateToken),
+  ];
+
+  const authenticateRequest = (request: AuthenticationRequest): MaybePromise<UserInfo | undefined> => {
+    const outcome = firstSuccess(authenticators, (authenticate) => authenticate(request));
+    return then(outcome, (user) => {
+      if (user) return addAuthenticatedGroup(user);
+      return anonymous ? ANONYMOUS : undefined;
     });
   };
-  const authenticators = [...requests, authenticateByHeader, authenticateBySubprotocol];
+
   return {
-    request: (request) =>
-      catchInvalidCredentials(
-        () =>
-          then(
-            firstSuccess(authenticators, (authenticate) => authenticate(request)),
-            (user) => {
-              if (user) return addAuthenticatedGroup(user);
-              return anonymous ? ANONYMOUS : undefined;
-            },
-          ),
-        onFailure,
-      ),
+    request: (request) => catchInvalidCredentials(() => authenticateRequest(request), onFailure),
     token(token, requestedAudiences) {
       const audiences = requestedAudiences.length ? requestedAudiences : apiAudiences;
       const bearerToken = parseBearerToken(`Bearer ${token}`);
@@ -203,6 +213,7 @@ function firstSuccess<W, T>(
   for (let index = startIndex; index < authenticators.length; index++) {
     try {
       const result = attempt(authenticators[index]);
+      // Stay synchronous until an authenticator returns a promise. If that one fails, resume with the next.
       if (result instanceof Promise)
         return result
           .catch(recordFailure)

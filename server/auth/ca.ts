@@ -32,6 +32,8 @@ const HOUR_MS = 3600_000;
 const TEN_YEARS_SECONDS = 10 * 365 * 24 * 3600;
 const COMMON_NAME_OID = "2.5.4.3";
 const SUBJECT_KEY_ID_OID = "2.5.29.14";
+const P256_PUBLIC_KEY_BYTES = 65;
+
 const subjectWithCommonName = (name: string) => subjectOf(new Map([[COMMON_NAME_OID, [name]]]));
 
 /** Creates a new authority, and a server certificate for these names and addresses. `now` is in milliseconds. */
@@ -41,11 +43,9 @@ export function generateCertificates(
   now: number,
 ): Certificates {
   const { key, privateKey, publicKey } = generateKey();
-  // The key ID is the SHA-1 of the raw public key (RFC 5280, 4.2.1.2). For P-256, that is the last 65 bytes of its DER
-  // encoding.
-  const keyId = createHash("sha1")
-    .update(publicKey.export({ format: "der", type: "spki" }).subarray(-65))
-    .digest();
+  // The key ID is the SHA-1 of the raw public key (RFC 5280, 4.2.1.2), which is at the end of the key's DER encoding.
+  const rawPublicKey = publicKey.export({ format: "der", type: "spki" }).subarray(-P256_PUBLIC_KEY_BYTES);
+  const keyId = createHash("sha1").update(rawPublicKey).digest();
   const issuer = {
     name: writeSubject(subjectWithCommonName("mockube-ca")),
     keyId,
@@ -64,7 +64,10 @@ export const renewAuthority = (ca: KeyAndCert, now: number): KeyAndCert => ({
   cert: createAuthorityCertificate(createPrivateKey(ca.key), parseIssuer(ca), now),
 });
 
-/** Issues a new key and certificate for the server, from an existing authority. */
+/**
+ * Issues a new key and certificate for the server, from an existing authority. Passing `issuer` saves parsing the
+ * authority's certificate.
+ */
 export function issueServerCertificate(
   ca: KeyAndCert,
   names: readonly string[],
@@ -111,6 +114,7 @@ function createAuthorityCertificate(
     key: createPublicKey(key),
     extensions: [
       ...usagesExtensions(["digital signature", "cert sign", "crl sign"]),
+      // TRUE marks the certificate as that of a CA.
       { type: BASIC_CONSTRAINTS, critical: true, value: sequence([TRUE]) },
       { type: SUBJECT_KEY_ID_OID, value: element(TAG.octetString, [keyId]) },
     ],

@@ -67,16 +67,18 @@ export function clientCertificateAuthenticator(
       client = parsePeerCertificates(certificates);
       connections.set(socket, client);
     }
-    const time = now();
-    const current = authorities();
-    let { verification } = client;
-    if (verification?.authorities !== current || time < verification.from || verification.until < time) {
-      verification = verifyClientCertificate(client, current, time);
-      client.verification = verification;
-    }
-    if (verification.fault !== undefined) throw new InvalidCredentialsError(verification.fault);
-    return verification.user;
+
+    const { user, fault } = verifyWithCache(client, now(), authorities());
+    if (fault !== undefined) throw new InvalidCredentialsError(fault);
+    return user;
   };
+}
+
+function verifyWithCache(client: ClientCertificate, now: number, authorities: ClientCaBundle): CertificateVerification {
+  const cached = client.verification;
+  if (cached?.authorities === authorities && cached.from <= now && now <= cached.until) return cached;
+  client.verification = verifyClientCertificate(client, authorities, now);
+  return client.verification;
 }
 
 function verifyClientCertificate(
@@ -91,8 +93,10 @@ function verifyClientCertificate(
     purpose: CLIENT_AUTH,
     now,
   });
-  // cache the failure only briefly, because the certificate may become valid later
+  // Cache a failure only briefly, because the certificate may become valid later.
   if ("fault" in verdict) return { fault: verdict.fault, authorities, from: now, until: now + FAILURE_CACHE_MS };
+
+  // A success holds for as long as every certificate of the chain is valid.
   const { chain } = verdict;
   const from = Math.max(...chain.map(({ notBefore }) => notBefore));
   const until = Math.min(...chain.map(({ notAfter }) => notAfter));

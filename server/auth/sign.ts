@@ -11,6 +11,7 @@ import { type CertificateExtension, type Issuer, parseIssuer, writeCertificate }
 interface CertificateTemplate {
   /** Usages with the names of certificates.k8s.io, already validated. */
   readonly usages: readonly string[];
+  /** The certificate's lifetime. */
   readonly seconds: number;
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -65,13 +66,14 @@ const NO_SUBJECT = sequence([]);
 
 /** Encodes key usages as a DER named bit list, without trailing zeros. */
 function keyUsage(bits: number): Buffer {
-  // DER puts usage 0 in the most significant bit of the first byte.
-  const bitsLowestFirst = Array.from({ length: 16 }, (_, i) => (bits >> i) & 1);
-  const lastSetBit = bitsLowestFirst.lastIndexOf(1);
-  const bytes = [0, 8].map((from) => bitsLowestFirst.slice(from, from + 8).reduce((byte, bit) => byte * 2 + bit, 0));
-  const byteCount = lastSetBit < 8 ? 1 : 2;
-  const unusedBits = 7 - (lastSetBit % 8);
-  return bitString(Buffer.from(bytes.slice(0, byteCount)), unusedBits);
+  const highestUsage = Math.floor(Math.log2(bits));
+  const bytes = Buffer.alloc(highestUsage < 8 ? 1 : 2);
+  for (let usage = 0; usage <= highestUsage; usage++) {
+    // DER puts usage 0 in the most significant bit of the first byte.
+    if (bits & (1 << usage)) bytes[Math.floor(usage / 8)] |= 0x80 >> (usage % 8);
+  }
+  const unusedBits = 7 - (highestUsage % 8);
+  return bitString(bytes, unusedBits);
 }
 
 /** Builds the extensions for the usages of a certificate. */
@@ -105,9 +107,11 @@ export function issueCertificate(
   const issuer = explicitIssuer ?? parseIssuer(ca);
   if (issuer.notAfter.getTime() <= now)
     throw new Error(`the signer has expired: NotAfter=${issuer.notAfter.toISOString()}`);
+
   const end = now + seconds * 1000 - (seconds < SHORT_LIFETIME_SECONDS ? 0 : BACKDATE_MS);
   const subject = writeSubject(holder.subject);
   const names = holder.names && writeNames(holder.names);
+  const needsAuthorityKeyId = issuer.keyId.length > 0 && !subject.equals(issuer.name);
   const certificate = writeCertificate(ca.key, issuer.name, {
     serial: randomBytes(16),
     notBefore: new Date(now - backdateMs),
@@ -116,10 +120,9 @@ export function issueCertificate(
     key: holder.key,
     extensions: [
       ...usagesExtensions(usages),
+      // The empty sequence means that the holder is not a CA.
       { type: BASIC_CONSTRAINTS, critical: true, value: sequence([]) },
-      ...(issuer.keyId.length && !subject.equals(issuer.name)
-        ? [{ type: AUTHORITY_KEY_ID, value: sequence([context(0, issuer.keyId)]) }]
-        : []),
+      ...(needsAuthorityKeyId ? [{ type: AUTHORITY_KEY_ID, value: sequence([context(0, issuer.keyId)]) }] : []),
       ...(names ? [{ type: ALTERNATIVE_NAMES, critical: subject.equals(NO_SUBJECT), value: names }] : []),
     ],
   });

@@ -10,6 +10,10 @@ import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
 import { serverContext } from "./context.js";
 
+/**
+ * The label of APIServices that the server maintains. Its value is "onstart" for a built-in API, which is synced at
+ * each start, and "true" for an API of custom kinds, which is synced continuously.
+ */
 const AUTOMANAGED = "kube-aggregator.kubernetes.io/automanaged";
 const API_VERSION = "apiregistration.k8s.io/v1";
 
@@ -40,15 +44,21 @@ export function registerCustomKinds(
 ): { settled(): Promise<void>; stop(): void } {
   const { kinds, store } = services;
   let work: Promise<void> = Promise.resolve();
-  // run syncs sequentially, so that each sees the current kind catalogue
+  // Run the syncs one after the other, so that each sees the current kind catalogue.
   const enqueueSync = (group: string, version: string): void => {
     if (group === apiService.group || builtInPriority(group, version, kinds.release)) return;
     work = work.then(() => syncAPIService(services, group, version)).catch(onError);
   };
+
   const unsubscribe = kinds.subscribe(({ added, removed }) => {
-    for (const groupVersion of new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`)))
-      enqueueSync(...splitOnce(groupVersion, "/"));
+    const groupVersions = new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`));
+    for (const groupVersion of groupVersions) {
+      const [group, version] = splitOnce(groupVersion, "/");
+      enqueueSync(group, version);
+    }
   });
+
+  // Restore an APIService when a user changes or deletes it. Its name is `<version>.<group>`.
   const prefix = storagePrefix(apiService);
   const watcher = store.watch({
     prefix,
@@ -60,7 +70,11 @@ export function registerCustomKinds(
       }
     },
   });
-  for (const { name, versions } of kinds.groups) for (const version of versions) enqueueSync(name, version);
+
+  // Catch up with the current state: first the served versions, then the APIServices of versions that are gone.
+  for (const { name, versions } of kinds.groups) {
+    for (const version of versions) enqueueSync(name, version);
+  }
   for (const { key } of store.list(prefix).entries) {
     const [version, group] = splitOnce(key.slice(prefix.length), ".");
     if (!kinds.hasVersion(group, version)) enqueueSync(group, version);
@@ -83,6 +97,7 @@ function splitOnce(text: string, separator: string): [string, string] {
 async function syncAPIService(services: Services, group: string, version: string): Promise<void> {
   if (services.kinds.hasVersion(group, version))
     return ensureAPIService(services, group, version, CUSTOM_PRIORITY, "true");
+
   const name = `${version}.${group}`;
   const entry = services.store.get(storageKey(apiService, "", name));
   const metadata = entry ? decodeEntry(entry, apiService).metadata : undefined;
@@ -117,6 +132,7 @@ async function ensureAPIService(
 }
 
 function buildApiService(services: Services, name: string, spec: APIServiceSpec, managed: string): APIService {
+  // The paths of the fields that the server owns, with spaces between their segments.
   const fields = [
     `f:metadata f:labels .`,
     `f:metadata f:labels f:${AUTOMANAGED}`,
@@ -133,11 +149,8 @@ function buildApiService(services: Services, name: string, spec: APIServiceSpec,
 }
 
 async function updateAPIService(services: Services, existing: APIService, spec: APIServiceSpec): Promise<void> {
-  if (
-    !["true", "onstart"].includes(existing.metadata.labels?.[AUTOMANAGED] ?? "") ||
-    semanticEqual(existing.spec, spec)
-  )
-    return;
+  const isAutomanaged = ["true", "onstart"].includes(existing.metadata.labels?.[AUTOMANAGED] ?? "");
+  if (!isAutomanaged || semanticEqual(existing.spec, spec)) return;
   const target = { kind: apiService, namespace: "", name: existing.metadata.name as string, subresource: "" };
   await put(services, serverContext("kube-apiserver"), target, { ...existing, spec });
 }

@@ -48,8 +48,9 @@ export class FlowControl {
    */
   classify(user: UserInfo, getAttributes: () => AuthorizationAttributes): FlowSchemaConfig {
     const { schemas } = this.config;
-    for (const { schema, rule } of this.rulesFor(user, schemas))
+    for (const { schema, rule } of this.rulesFor(user, schemas)) {
       if (rule.matchesAllRequests || isCovered(rule, getAttributes())) return schema;
+    }
     return schemas.find(({ name }) => name === "catch-all") as FlowSchemaConfig;
   }
 
@@ -57,7 +58,8 @@ export class FlowControl {
     let level = this.levels.get(name);
     if (!level) {
       level = new PriorityLevel(name, this.clock, () => this.scheduleRebalancing());
-      level.configure(spec, this.config.idle.get(name) ?? 0);
+      const seatsWithoutDemand = this.config.idle.get(name) ?? 0;
+      level.configure(spec, seatsWithoutDemand);
       this.levels.set(name, level);
     }
     return level;
@@ -65,6 +67,7 @@ export class FlowControl {
 
   /** Returns all priority levels, sorted by name. This includes deleted levels that still have requests. */
   get all(): readonly PriorityLevel[] {
+    // Create the configured levels that have not been used yet.
     for (const level of this.config.levels.values()) this.getLevel(level);
     return [...this.levels.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
@@ -74,6 +77,7 @@ export class FlowControl {
     return [...this.config.levels.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 
+  /** Whether the level is still configured. A deleted level remains until its requests have ended. */
   isKnown({ name }: PriorityLevel): boolean {
     return this.config.levels.has(name);
   }
@@ -84,12 +88,14 @@ export class FlowControl {
     const cached = this.candidatesByUser.get(name);
     if (cached?.groups.length === groups.length && cached.groups.every((group, i) => group === groups[i]))
       return cached.candidates;
+
     const all = schemas.flatMap((schema) =>
       schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })),
     );
     // Rules after one that matches every request can never apply.
     const matchAllIndex = all.findIndex(({ rule }) => rule.matchesAllRequests);
     const candidates = matchAllIndex < 0 ? all : all.slice(0, matchAllIndex + 1);
+
     if (this.candidatesByUser.size >= MAX_CACHED_USERS) this.candidatesByUser.clear();
     this.candidatesByUser.set(name, { groups, candidates });
     return candidates;
@@ -100,24 +106,31 @@ export class FlowControl {
     return this.cachedConfig;
   }
 
-  private loadConfig(): FlowConfig {
-    const [schemas, levels] = [flowSchema, priorityLevelConfiguration].map(storagePrefix) as [string, string];
-    if (!this.isWatching) {
-      this.isWatching = true;
-      const onEvents = (): void => {
-        this.cachedConfig = undefined;
-        this.candidatesByUser.clear();
-      };
-      for (const prefix of [schemas, levels]) this.store.watch({ prefix, after: this.store.revision, onEvents });
+  /** Starts clearing the caches whenever a flow schema or priority level changes. */
+  private watchConfig(): void {
+    this.isWatching = true;
+    const onEvents = (): void => {
+      this.cachedConfig = undefined;
+      this.candidatesByUser.clear();
+    };
+    for (const kind of [flowSchema, priorityLevelConfiguration]) {
+      this.store.watch({ prefix: storagePrefix(kind), after: this.store.revision, onEvents });
     }
-    const config = getFlowConfig(this.store.list(schemas).entries, this.store.list(levels).entries);
+  }
+
+  private loadConfig(): FlowConfig {
+    if (!this.isWatching) this.watchConfig();
+    const schemas = this.store.list(storagePrefix(flowSchema)).entries;
+    const levels = this.store.list(storagePrefix(priorityLevelConfiguration)).entries;
+    const config = getFlowConfig(schemas, levels);
     if (this.levels.size > 0) this.allocateSeats(config);
     return config;
   }
 
   /** Sets the seats of each level. A deleted level keeps its seats until it is idle. */
   private allocateSeats({ levels }: FlowConfig): void {
-    const seats = computeSeats(levels, new Map([...this.levels].map(([name, { demand }]) => [name, demand])));
+    const demandByLevel = new Map([...this.levels].map(([name, { demand }]) => [name, demand]));
+    const seats = computeSeats(levels, demandByLevel);
     for (const [name, level] of this.levels) {
       const config = levels.get(name);
       if (config) level.configure(config.spec, seats.get(name) ?? 0);

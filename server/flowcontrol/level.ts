@@ -21,6 +21,7 @@ export class TooManyRequests extends Error {
 /** Identifies a request's flow. Flows in one priority level are served fairly. */
 export interface RequestFlow {
   readonly schema: string;
+  /** Separates the flows of one flow schema, by user or by namespace. */
   readonly distinguisher: string;
   /** For the debug pages: user, verb, path, namespace, name, version, resource, subresource. */
   details(): readonly string[];
@@ -48,6 +49,7 @@ interface FlowQueue {
 /** A seat, which a request holds until it ends. */
 export interface FlowSeat extends FlowRequest {
   readonly queue: FlowQueue | undefined;
+  /** The time at which the request got the seat. */
   readonly began: number;
 }
 
@@ -67,6 +69,9 @@ function countBySchema(requests: readonly FlowRequest[]): ReadonlyMap<string, nu
   return counts;
 }
 
+/** Counts a queue's waiting and executing requests. */
+const countRequestsIn = ({ waiting, seated }: FlowQueue): number => waiting.length + seated.size;
+
 /** The assumed duration of a request before it has ended. */
 const ESTIMATED_DURATION_MS = 3;
 
@@ -76,9 +81,13 @@ export class PriorityLevel {
   /** Requests that got a seat without going through a queue. */
   readonly seated = new Set<FlowSeat>();
   readonly demand: Demand;
+  /**
+   * `held` and `waiting` are the current numbers of occupied seats and queued requests. The others are running totals.
+   */
   readonly counts = { held: 0, waiting: 0, passed: 0, refused: 0, cancelled: 0 };
   /** The number of requests that passed, by flow schema. */
   readonly passed = new Map<string, number>();
+  /** The number of rejected requests, by flow schema. */
   readonly refused = new Map<string, number>();
   private readonly retryAfter = new RetryAfter();
   private spec: PriorityLevelConfigurationSpec = { type: "Limited" };
@@ -111,6 +120,8 @@ export class PriorityLevel {
   get inQueue(): ReadonlyMap<string, number> {
     return countBySchema(this.allocatedQueues.flatMap(({ waiting }) => waiting));
   }
+
+  /** The number of requests that hold a seat, per flow schema. */
   get executing(): ReadonlyMap<string, number> {
     return countBySchema([...this.seated, ...this.allocatedQueues.flatMap(({ seated }) => [...seated])]);
   }
@@ -138,12 +149,13 @@ export class PriorityLevel {
     const queueCount = this.queuing?.queues ?? 0;
     while (allocatedQueues.length < queueCount)
       allocatedQueues.push({ waiting: [], seated: new Set(), nextVirtualStart: 0 });
-    while (
-      allocatedQueues.length > queueCount &&
-      allocatedQueues.at(-1)?.waiting.length === 0 &&
-      allocatedQueues.at(-1)?.seated.size === 0
-    )
+
+    // Drop surplus queues from the end, but only those that are empty.
+    while (allocatedQueues.length > queueCount) {
+      const lastQueue = allocatedQueues.at(-1);
+      if (!lastQueue || countRequestsIn(lastQueue) > 0) break;
       allocatedQueues.pop();
+    }
     return allocatedQueues;
   }
 
@@ -167,16 +179,27 @@ export class PriorityLevel {
       if (!this.hasFreeSeat) throw this.rejectionError(flow);
       return this.occupySeat(flow, undefined, now);
     }
+
     this.advanceVirtualTime(now);
     const queue = this.chooseQueue(flow);
     if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0))
       throw this.rejectionError(flow);
-    if (queue.waiting.length + queue.seated.size === 0) queue.nextVirtualStart = this.virtualTime;
+    if (countRequestsIn(queue) === 0) queue.nextVirtualStart = this.virtualTime;
+    return this.waitInQueue(queue, { flow, since: now }, maxWaitMs, onWait);
+  }
+
+  /** Queues a request, and resolves when it gets a seat. Rejects if the wait times out or is cancelled. */
+  private waitInQueue(
+    queue: FlowQueue,
+    { flow, since }: FlowRequest,
+    maxWaitMs: number,
+    onWait: ((cancel: () => void) => void) | undefined,
+  ): Promise<FlowSeat> {
     return new Promise((resolve, reject) => {
       let timer: unknown;
       const waiter: QueuedRequest = {
         flow,
-        since: now,
+        since,
         virtualArrival: this.virtualTime,
         admit: (seat) => {
           this.clock.clearTimeout(timer);
@@ -193,6 +216,7 @@ export class PriorityLevel {
         this.reportDemand();
         reject(this.rejectionError(flow));
       };
+
       timer = this.clock.setTimeout(cancel, maxWaitMs);
       onWait?.(cancel);
       queue.waiting.push(waiter);
@@ -207,7 +231,8 @@ export class PriorityLevel {
     this.advanceVirtualTime(now);
     this.counts.held--;
     const { queue } = seat;
-    (queue ?? this).seated.delete(seat);
+    const seated = queue ? queue.seated : this.seated;
+    seated.delete(seat);
     // The queue was charged an estimated duration when the request started. Replace that with the actual duration.
     if (queue) queue.nextVirtualStart += now - seat.began - ESTIMATED_DURATION_MS;
     this.reportDemand();
@@ -237,12 +262,14 @@ export class PriorityLevel {
 
   private occupySeat(flow: RequestFlow, queue: FlowQueue | undefined, since: number): FlowSeat {
     const seat: FlowSeat = { flow, queue, since, began: this.clock.now() };
-    (queue ?? this).seated.add(seat);
+    const seated = queue ? queue.seated : this.seated;
+    seated.add(seat);
     this.counts.held++;
     this.reportDemand();
     return seat;
   }
 
+  /** Counts a rejected request, and returns the error to throw for it. */
   private rejectionError({ schema }: RequestFlow): TooManyRequests {
     this.counts.refused++;
     incrementCount(this.refused, schema);
@@ -268,10 +295,10 @@ export class PriorityLevel {
 
   /** Advances the virtual time of fair queuing. */
   private advanceVirtualTime(now: number): void {
-    const active = this.queues.filter(({ waiting, seated }) => waiting.length + seated.size > 0);
-    const requestCount = active.reduce((sum, { waiting, seated }) => sum + waiting.length + seated.size, 0);
-    if (active.length)
-      this.virtualTime += ((now - this.lastAdvanced) * Math.min(requestCount, this.limit)) / active.length;
+    const active = this.queues.filter((queue) => countRequestsIn(queue) > 0);
+    const requestCount = active.reduce((sum, queue) => sum + countRequestsIn(queue), 0);
+    const usedSeats = Math.min(requestCount, this.limit);
+    if (active.length > 0) this.virtualTime += ((now - this.lastAdvanced) * usedSeats) / active.length;
     this.lastAdvanced = now;
   }
 }

@@ -24,6 +24,11 @@ export interface SeatDemand {
   readonly smoothed: number;
 }
 
+/** A lower limit for targets, which prevents a division by zero in `fairShares`. */
+const MIN_TARGET = 0.001;
+
+const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
+
 const sharesOf = ({ limited, exempt }: PriorityLevelConfigurationSpec): number =>
   limited?.nominalConcurrencyShares ?? exempt?.nominalConcurrencyShares ?? 0;
 
@@ -31,14 +36,15 @@ export function computeSeatBounds(
   levels: readonly PriorityLevelConfigurationSpec[],
   seats = SERVER_SEATS,
 ): SeatBounds[] {
-  const sum = levels.reduce((shares, level) => shares + sharesOf(level), 0);
+  const totalShares = sumOf(levels.map(sharesOf));
   return levels.map((level) => {
     const { lendablePercent = 0 } = level.limited ?? level.exempt ?? {};
     const { borrowingLimitPercent } = level.limited ?? {};
-    const nominal = Math.ceil((seats * sharesOf(level)) / sum);
+    const nominal = Math.ceil((seats * sharesOf(level)) / totalShares);
+    const lendable = Math.round((nominal * lendablePercent) / 100);
     const borrowable =
       borrowingLimitPercent === undefined ? seats : Math.round((nominal * borrowingLimitPercent) / 100);
-    return { nominal, least: nominal - Math.round((nominal * lendablePercent) / 100), most: nominal + borrowable };
+    return { nominal, least: nominal - lendable, most: nominal + borrowable };
   });
 }
 
@@ -48,25 +54,25 @@ export function allocate(
   exempt: SeatBounds & Pick<SeatDemand, "peak">,
 ): number[] {
   const total = levels.reduce((sum, { nominal }) => sum + nominal, exempt.nominal);
+  // A level's demand is its recent peak, clamped between its lower limit and its nominal seats.
   const demands = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
-  const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
   const minimums = levels.map(({ least }) => least);
   const availableSeats = total - Math.max(exempt.least, exempt.peak);
   const minimumSum = sumOf(minimums);
   const demandSum = sumOf(demands);
   if (availableSeats <= minimumSum) return minimums;
+
   // If the seats do not cover all demands, each level gets the same fraction of its demand above its minimum.
-  if (availableSeats <= demandSum)
-    return levels.map(
-      (level, i) =>
-        level.least +
-        Math.round(((demands[i] - level.least) * (availableSeats - minimumSum)) / (demandSum - minimumSum)),
-    );
-  // There are more seats than demanded, so divide them in proportion to each level's smoothed demand. The minimum of
-  // 0.001 prevents a division by zero in `fairShares`.
+  if (availableSeats <= demandSum) {
+    const spareSeats = availableSeats - minimumSum;
+    const extraDemand = demandSum - minimumSum;
+    return minimums.map((minimum, i) => minimum + Math.round(((demands[i] - minimum) * spareSeats) / extraDemand));
+  }
+
+  // There are more seats than demanded, so divide them in proportion to each level's smoothed demand.
   const bounded = levels.map((level, i) => {
     const lower = demands[i];
-    return { lower, upper: level.most, target: Math.max(lower, level.smoothed, 0.001) };
+    return { lower, upper: level.most, target: Math.max(lower, level.smoothed, MIN_TARGET) };
   });
   return fairShares(total, bounded).map(Math.round);
 }
@@ -81,7 +87,8 @@ interface Bounded {
 function fairShares(sum: number, levels: readonly Bounded[]): number[] {
   const sharesAt = (factor: number): number[] =>
     levels.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, factor * target)));
-  const total = (factor: number): number => sharesAt(factor).reduce((a, b) => a + b, 0);
+  const total = (factor: number): number => sumOf(sharesAt(factor));
+
   // Each level gets its target times a common factor, clamped to its bounds. Find the factor at which the shares add up
   // to `sum`. A breakpoint is a factor at which a level reaches a bound. Between breakpoints the total grows linearly,
   // so the factor can be interpolated.
@@ -90,6 +97,7 @@ function fairShares(sum: number, levels: readonly Bounded[]): number[] {
     .sort((a, b) => a - b);
   const next = breakpoints.findIndex((breakpoint) => total(breakpoint) >= sum);
   if (next < 0) return sharesAt(breakpoints.at(-1) ?? 0);
+
   const from = breakpoints[next - 1] ?? 0;
   const to = breakpoints[next];
   const low = total(from);

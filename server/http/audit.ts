@@ -35,6 +35,7 @@ const utf8 = (header: string): string =>
 
 /** Source: audit.LogRequestMetadata. */
 const MAX_USER_AGENT_LENGTH = 1024;
+const SWITCHING_PROTOCOLS = 101;
 
 export function startAudit(
   auditLog: Pick<AuditBroadcaster, "record">,
@@ -63,14 +64,9 @@ function getAuditAttributes(
 ): ReturnType<AuditRequest["getAttributes"]> {
   const queryStart = url.indexOf("?");
   const pathname = queryStart < 0 ? url : url.slice(0, queryStart);
+  const query = queryStart < 0 ? "" : url.slice(queryStart + 1);
   const parsed = parsePath(pathname);
-  const attributes = getAuthorizerAttributes(
-    user as UserInfo,
-    method,
-    pathname,
-    parsed,
-    parseQuery(queryStart < 0 ? "" : url.slice(queryStart + 1)),
-  );
+  const attributes = getAuthorizerAttributes(user as UserInfo, method, pathname, parsed, parseQuery(query));
   return { attributes, version: parsed.type === "resource" ? parsed.path.version : "" };
 }
 
@@ -88,11 +84,12 @@ function auditResponse(response: ServerResponse, audit: RequestAudit): void {
     return response;
   }) as typeof end;
   response.once("close", ended);
+
   // `detachSocket` is called for a protocol upgrade, and also by Node after a normal response. Only in an upgrade have
   // no headers been sent yet.
   response.detachSocket = (socket: Socket) => {
     if (!response.headersSent) {
-      audit.started(101);
+      audit.started(SWITCHING_PROTOCOLS);
       socket.once("close", ended);
     }
     detachSocket.call(response, socket);
@@ -127,10 +124,8 @@ export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObje
   request.audit?.logRequestObject(object.metadata, () => {
     const input = copyToEdit(object);
     kind.defaults?.(input, release);
-    const canonicalObject = canonicalize(
-      { ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema },
-      input,
-    );
+    const schema = schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema;
+    const canonicalObject = canonicalize({ ...kind, schema }, input);
     return goJson(kind.schema.builtIn ? canonicalObject : withSortedKeys(canonicalObject));
   });
   return object;
@@ -154,6 +149,7 @@ export function auditPatch(request: FastifyRequest, decoded: unknown): void {
   request.audit?.logRequestObject(undefined, () => {
     const text = (request.body as Buffer | undefined)?.toString("utf8") ?? "";
     try {
+      // Parse the text only to find out whether it is JSON.
       JSON.parse(text);
       return escaped(compact(text));
     } catch {

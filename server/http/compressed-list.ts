@@ -46,6 +46,7 @@ function* listChunks({ head, separator, tail, entries, item }: ListParts): Itera
   for (const [i, entry] of entries.entries()) {
     if (length >= CHUNK_BYTES) {
       length = 0;
+      // `splice(0)` also empties `parts` for the next chunk.
       yield Buffer.concat(parts.splice(0));
     }
     const bytes = item(entry);
@@ -95,15 +96,18 @@ function endsGroup({ key }: KeyValue): boolean {
 /** Compresses a list into a single gzip stream. */
 export async function compressList(list: ListParts): Promise<Buffer> {
   const pending: Promise<GzipPart>[] = [];
-  const { entries } = list;
-  await forEachYielding(splitIntoGroups(entries), (group) => void pending.push(compressGroup(list, group)));
+  await forEachYielding(splitIntoGroups(list.entries), (group) => void pending.push(compressGroup(list, group)));
+  const compressedGroups = await Promise.all(pending);
+
+  // The head, the separators and the tail are stored without compression.
   const separator = storedPart(list.separator);
   const parts: GzipPart[] = [storedPart(list.head)];
-  for (const [i, part] of (await Promise.all(pending)).entries()) {
+  for (const [i, part] of compressedGroups.entries()) {
     if (i > 0 && list.separator.length > 0) parts.push(separator);
     parts.push(part);
   }
-  parts.push(storedPart(list.tail, true));
+  const isFinalBlock = true;
+  parts.push(storedPart(list.tail, isFinalBlock));
   return joinGzipParts(parts);
 }
 
@@ -126,6 +130,7 @@ function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<G
   const cached = byEncoding.get(list.form);
   if (cached && cached.entries.length === entries.length && cached.entries.every((entry, i) => entry === entries[i]))
     return cached.part;
+
   const part = compressPart(Buffer.concat(encodeItems(list, entries)));
   byEncoding.set(list.form, { entries, part });
   // If compression fails, drop the cache entry, so that the next request tries again.

@@ -29,80 +29,100 @@ export const unary =
     }
   };
 
+/** Decodes the values of all puts in an operation. Throws if a put uses leases or `ignoreValue`. */
+async function decodePutValues({ codec }: EtcdOptions, operation: TxnOperation): Promise<PutValues> {
+  const puts = collectPuts(operation);
+  for (const { lease, ignoreLease, ignoreValue } of puts) {
+    if (lease !== 0n) throw leaseNotFound();
+    if (ignoreLease || ignoreValue) throw leasesUnsupported();
+  }
+  const decodings = puts.map(async (put) => {
+    const value = await codec.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value));
+    return [put, value] as const;
+  });
+  return new Map(await Promise.all(decodings));
+}
+
+/** Commits an operation, and resolves to its plan and the resulting revision. */
+async function applyOperation(
+  options: EtcdOptions,
+  operation: TxnOperation,
+): Promise<TxnPlan & { readonly revision: number }> {
+  const { store, codec } = options;
+  const values = await decodePutValues(options, operation);
+  for (;;) {
+    // `store.write` takes one main key, and further writes are attached with `alsoWrite`. The main key must be that
+    // of the transaction's last write, so plan once in advance to find it.
+    const initialPlan = planTxn(operation, store, values, codec);
+    const lastWrite = initialPlan.writes.at(-1);
+    if (!lastWrite) return { ...initialPlan, revision: store.revision };
+
+    let committedPlan: TxnPlan | undefined;
+    const { revision } = await store.write(lastWrite.key, (_, draft) => {
+      const latestPlan = planTxn(operation, draft, values, codec);
+      const mainWrite = latestPlan.writes.at(-1);
+      if (mainWrite?.key !== lastWrite.key) {
+        // A concurrent write changed which key is written last. Write nothing, so that the loop plans again.
+        committedPlan = undefined;
+        return { action: "none" };
+      }
+      committedPlan = latestPlan;
+      for (const { key, decision } of latestPlan.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
+      return mainWrite.decision;
+    });
+    if (committedPlan) return { ...committedPlan, revision };
+  }
+}
+
+/** Builds an operation's response. `baseRevision` is the revision before the transaction's first write. */
+function buildResponse(
+  options: EtcdOptions,
+  step: OperationPlan,
+  baseRevision: number,
+  revision: number,
+): ResponseOp["response"] {
+  const { store, codec } = options;
+  const header = responseHeader(revision);
+  switch (step.op) {
+    case "range":
+      return {
+        case: "responseRange",
+        value: executeRange(store, codec, step.request, baseRevision + step.precedingWrites),
+      };
+    case "put":
+      return {
+        case: "responsePut",
+        value: create(PutResponseSchema, {
+          header,
+          prevKv: step.previous && toKeyValueMessage(step.previous, codec),
+        }),
+      };
+    case "delete": {
+      const prevKvs = step.includesPrevKvs ? step.deleted.map((entry) => toKeyValueMessage(entry, codec)) : [];
+      return {
+        case: "responseDeleteRange",
+        value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }),
+      };
+    }
+    case "txn": {
+      const responses = step.steps.map((child) => ({
+        response: buildResponse(options, child, baseRevision, revision),
+      }));
+      return {
+        case: "responseTxn",
+        value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }),
+      };
+    }
+  }
+}
+
 /** Creates etcd's KV service. Each request is one transaction, which uses one revision per written key. */
-export function createKvService({ store, codec }: EtcdOptions): GrpcService {
-  async function decodePutValues(operation: TxnOperation): Promise<PutValues> {
-    const puts = collectPuts(operation);
-    for (const { lease, ignoreLease, ignoreValue } of puts) {
-      if (lease !== 0n) throw leaseNotFound();
-      if (ignoreLease || ignoreValue) throw leasesUnsupported();
-    }
-    return new Map(
-      await Promise.all(
-        puts.map(async (put) => [put, await codec.fromEtcdValue(decodeKey(put.key), Buffer.from(put.value))] as const),
-      ),
-    );
-  }
-
-  /** Commits an operation, and resolves to its plan and the resulting revision. */
-  async function applyOperation(operation: TxnOperation): Promise<TxnPlan & { readonly revision: number }> {
-    const values = await decodePutValues(operation);
-    for (;;) {
-      // `store.write` takes one main key, and further writes are attached with `alsoWrite`. The main key must be that
-      // of the transaction's last write, so plan once in advance to find it.
-      const initialPlan = planTxn(operation, store, values, codec);
-      const lastWrite = initialPlan.writes.at(-1);
-      if (!lastWrite) return { ...initialPlan, revision: store.revision };
-      let plan: TxnPlan | undefined;
-      const { revision } = await store.write(lastWrite.key, (_, draft) => {
-        const latestPlan = planTxn(operation, draft, values, codec);
-        plan = latestPlan.writes.at(-1)?.key === lastWrite.key ? latestPlan : undefined;
-        if (!plan) return { action: "none" };
-        for (const { key, decision } of latestPlan.writes.slice(0, -1)) draft.alsoWrite(key, () => decision);
-        return (latestPlan.writes.at(-1) ?? lastWrite).decision;
-      });
-      // `plan` is undefined if a concurrent write changed which key is written last. The loop then plans again.
-      if (plan) return { ...plan, revision };
-    }
-  }
-
-  /** Builds an operation's response. `baseRevision` is the revision before the transaction's first write. */
-  const buildResponse = (step: OperationPlan, baseRevision: number, revision: number): ResponseOp["response"] => {
-    const header = responseHeader(revision);
-    switch (step.op) {
-      case "range":
-        return {
-          case: "responseRange",
-          value: executeRange(store, codec, step.request, baseRevision + step.precedingWrites),
-        };
-      case "put":
-        return {
-          case: "responsePut",
-          value: create(PutResponseSchema, {
-            header,
-            prevKv: step.previous && toKeyValueMessage(step.previous, codec),
-          }),
-        };
-      case "delete": {
-        const prevKvs = step.includesPrevKvs ? step.deleted.map((entry) => toKeyValueMessage(entry, codec)) : [];
-        return {
-          case: "responseDeleteRange",
-          value: create(DeleteRangeResponseSchema, { header, deleted: BigInt(step.deleted.length), prevKvs }),
-        };
-      }
-      case "txn": {
-        const responses = step.steps.map((child) => ({ response: buildResponse(child, baseRevision, revision) }));
-        return {
-          case: "responseTxn",
-          value: create(TxnResponseSchema, { header, succeeded: step.succeeded, responses }),
-        };
-      }
-    }
-  };
+export function createKvService(options: EtcdOptions): GrpcService {
+  const { store, codec } = options;
   /** Runs an operation, and returns its response as `Output`. */
   const run = async <Output>(operation: TxnOperation): Promise<Output> => {
-    const { step, writes, revision } = await applyOperation(operation);
-    return buildResponse(step, revision - writes.length, revision).value as Output;
+    const { step, writes, revision } = await applyOperation(options, operation);
+    return buildResponse(options, step, revision - writes.length, revision).value as Output;
   };
 
   return implement(KV, {

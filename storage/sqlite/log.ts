@@ -23,6 +23,10 @@ type EventRow = [
   previousValue: Buffer | null,
 ];
 
+type KeyAtRevisionRow = [revision: number, key: string];
+
+/** In SQLite, a limit of -1 means no limit. */
+const NO_LIMIT = -1;
 /** The number of revisions whose obsolete rows one call of `sweep` deletes. That takes a millisecond or two. */
 const SWEEP_REVISIONS = 256;
 /** A store counts as busy if this much is written during one compaction. */
@@ -49,6 +53,7 @@ export class SqliteLog implements RevisionLog {
   #compacted: number;
   /** The bytes that were written since the last compaction began. */
   #appendedBytes = 0;
+  /** The groups of live entries whose values are read from the file on demand. */
   #onDisk: readonly DiskEntries[] = [];
   /** Caches the count of keys after the last listed page, so that the next page need not recount them. */
   #nextPage: { readonly cacheKey: string; readonly keyCount: number } | undefined;
@@ -67,6 +72,8 @@ export class SqliteLog implements RevisionLog {
     this.#begin = db.prepare("BEGIN");
     this.#commit = db.prepare("COMMIT");
     this.#reader = new RowReader(db);
+
+    // Selects the latest row of each key at a revision, unless that row is a deletion.
     // With a single max(), SQLite takes the other columns from the row with the maximum.
     const stateAt =
       "SELECT max(revision), key, deleted FROM log WHERE key >= ? AND key < ? AND revision <= ? GROUP BY key HAVING deleted = 0";
@@ -80,6 +87,7 @@ export class SqliteLog implements RevisionLog {
          WHERE l.revision > ? AND l.revision <= ? AND l.key >= ? AND l.key < ? ORDER BY l.revision LIMIT ?`,
       )
       .raw();
+
     this.#sweepReplaced = db.prepare(
       "DELETE FROM log WHERE revision IN (SELECT previous FROM log NOT INDEXED WHERE revision > ? AND revision <= ? AND previous > 0)",
     );
@@ -117,6 +125,7 @@ export class SqliteLog implements RevisionLog {
   #insert(events: readonly StoreEvent[]): void {
     const values: unknown[] = [];
     for (const { entry, previous, type } of events) {
+      // Watchers can still read the replaced entry after compaction has deleted its row.
       if (previous instanceof StoredEntry) previous.loadFromDisk();
       values.push(
         entry.revision,
@@ -134,21 +143,21 @@ export class SqliteLog implements RevisionLog {
     this.#inserts[events.length].run(...values);
   }
 
+  /** Lists the entries at an earlier revision. `remaining` is the number of keys that the limit cut off. */
   listAt(prefix: string, atRevision: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const start = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
     const range = [start, prefixEnd(prefix) ?? BEYOND_ALL_KEYS, atRevision];
-    // In SQLite, a limit of -1 means no limit.
-    const rows = this.#stateAt.all(...range, limit !== undefined && Number.isFinite(limit) ? limit : -1) as [
-      revision: number,
-      key: string,
-    ][];
+    const rowLimit = limit !== undefined && Number.isFinite(limit) ? limit : NO_LIMIT;
+    const rows = this.#stateAt.all(...range, rowLimit) as KeyAtRevisionRow[];
     const entries = rows.map(([revision, key]): KeyValue => {
       const current = live.get(key);
-      return current?.revision === revision
-        ? current
-        : { key, revision, ...(this.#reader.read([revision], 0) as DiskRow), memo: undefined };
+      if (current?.revision === revision) return current;
+      const row = this.#reader.read([revision], 0) as DiskRow;
+      return { key, revision, ...row, memo: undefined };
     });
     if (rows.length !== limit) return { entries, remaining: 0 };
+
+    // The page is full, so count the keys after it.
     const pageCacheKey = (first: string): string => JSON.stringify([atRevision, prefix, first]);
     const keysFromStart =
       this.#nextPage?.cacheKey === pageCacheKey(start)
@@ -202,6 +211,7 @@ export class SqliteLog implements RevisionLog {
       const hasMoreToVacuum = incrementalVacuum(this.#db, this.#wal);
       return !hasMoreToVacuum;
     }
+
     const endRevision = Math.min(compacted, sweptRevision + SWEEP_REVISIONS);
     this.#wal?.beforeWrite();
     this.#transaction(() => {

@@ -71,30 +71,34 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
     return { db, close: () => db.close() };
   }
   const file = resolve(name);
-  return retryWhileLocked(() => {
-    // repeated on every attempt, because the previous lock holder may have removed the file
-    prepareFile(file);
-    const identity = fileIdentity(file);
-    const releaseGuard = options.isClaimed ? undefined : acquireGuard(file);
-    try {
-      if (fileIdentity(file) !== identity) throw lockedError(file);
-      inspectFile(file, schema);
-      const database = retryAfterFreeingReserve(file, () => openFile(file, identity, schema, sqlite, options));
-      return {
-        ...database,
-        close() {
-          try {
-            database.close();
-          } finally {
-            releaseGuard?.();
-          }
-        },
-      };
-    } catch (error) {
-      releaseGuard?.();
-      throw error;
-    }
-  });
+  return retryWhileLocked(() => openUnderGuard(file, schema, sqlite, options));
+}
+
+/** Makes one attempt to take the guard lock and open the file. Closing the database releases the lock. */
+function openUnderGuard(file: string, schema: SqliteSchema, sqlite: SqliteDriver, options: OpenOptions): OpenDatabase {
+  // Each attempt prepares the file again, because the previous holder of the lock may have removed it.
+  prepareFile(file);
+  const identity = fileIdentity(file);
+  const releaseGuard = options.isClaimed ? undefined : acquireGuard(file);
+  try {
+    // The file may have been replaced while the lock was being taken.
+    if (fileIdentity(file) !== identity) throw lockedError(file);
+    inspectFile(file, schema);
+    const database = retryAfterFreeingReserve(file, () => openFile(file, identity, schema, sqlite, options));
+    return {
+      ...database,
+      close() {
+        try {
+          database.close();
+        } finally {
+          releaseGuard?.();
+        }
+      },
+    };
+  } catch (error) {
+    releaseGuard?.();
+    throw error;
+  }
 }
 
 /**
@@ -107,6 +111,31 @@ function retryAfterFreeingReserve(file: string, open: () => OpenDatabase): OpenD
   } catch (error) {
     if (!isDiskFullError(error) || !removeReserve(file)) throw error;
     return open();
+  }
+}
+
+/** Locks the file, sets up its schema, and switches it to WAL mode with the requested durability. */
+function configureDatabase(
+  db: Database,
+  file: string,
+  schema: SqliteSchema,
+  { fsync, skipsSync }: { readonly fsync: boolean; readonly skipsSync: boolean },
+): void {
+  // Set this before the first access, so that the lock is held between transactions and the WAL needs no shared
+  // memory file.
+  db.pragma("locking_mode = EXCLUSIVE");
+  initializeSchema(db, file, schema, skipsSync ? "OFF" : "NORMAL");
+
+  // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose
+  // what the system has not put on the disk yet, but never damages the file. fsync is called only at checkpoints, or
+  // with every commit if the option is set.
+  db.pragma("journal_mode = WAL");
+  // On macOS, fsync leaves data in the disk's own cache, where a power cut during a checkpoint can damage the file.
+  db.pragma("checkpoint_fullfsync = ON");
+  if (skipsSync) db.pragma("synchronous = NORMAL");
+  if (fsync) {
+    db.pragma("synchronous = FULL");
+    db.pragma("fullfsync = ON");
   }
 }
 
@@ -127,24 +156,11 @@ function openFile(
   let db: Database | undefined;
   try {
     db = sqlite.open(file);
-    // Set this before the first access, so that the lock is held between transactions and the WAL needs no shared
-    // memory file.
-    db.pragma("locking_mode = EXCLUSIVE");
-    initializeSchema(db, file, schema, skipsSync ? "OFF" : "NORMAL");
-    // A commit is written to the WAL with write(2), so it survives the end of the process at once. A power cut can lose
-    // what the system has not put on the disk yet, but never damages the file. fsync is called only at checkpoints, or
-    // with every commit if the option is set.
-    db.pragma("journal_mode = WAL");
-    // On macOS, fsync leaves data in the disk's own cache, where a power cut during a checkpoint can damage the file.
-    db.pragma("checkpoint_fullfsync = ON");
-    if (skipsSync) db.pragma("synchronous = NORMAL");
-    if (fsync) {
-      db.pragma("synchronous = FULL");
-      db.pragma("fullfsync = ON");
-    }
+    configureDatabase(db, file, schema, { fsync, skipsSync });
     if (fileIdentity(file) !== identity) throw lockedError(file);
     const notices = checkCopiedFile(db, file, walStatus);
     vacuumIfMostlyFree(db);
+
     const stopReadAhead = readAhead(file, readAheadFrom);
     const unmarkOpen = markFileOpen(file);
     const opened = db;
@@ -182,9 +198,11 @@ function initializeSchema(
   synchronous: "OFF" | "NORMAL" = "NORMAL",
 ): void {
   db.pragma(`synchronous = ${synchronous}`);
+  // A negative size is in KiB instead of pages.
   db.pragma(`cache_size = -${CACHE_KIB}`);
   db.pragma(`page_size = ${PAGE_BYTES}`);
   enableIncrementalVacuum(db);
+
   db.exec("BEGIN EXCLUSIVE");
   const isEmpty = db.prepare("SELECT count(*) FROM sqlite_schema").pluck().get() === 0;
   const applicationId = db.pragma("application_id", { simple: true });
@@ -196,6 +214,7 @@ function initializeSchema(
     db.exec("COMMIT");
     return;
   }
+
   if (applicationId !== APPLICATION_ID) throw foreignFileError(file);
   checkVersion(file, version, schema);
   db.exec("COMMIT");
@@ -206,7 +225,9 @@ function initializeSchema(
 function migrate(db: Database, from: number, schema: SqliteSchema): void {
   db.pragma("journal_mode = DELETE");
   db.exec("BEGIN EXCLUSIVE");
-  for (const step of schema.migrations) if (step.to > from) step.up(db);
+  for (const step of schema.migrations) {
+    if (step.to > from) step.up(db);
+  }
   writeSchemaVersion(db, schema.version);
   db.exec("COMMIT");
 }

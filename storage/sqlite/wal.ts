@@ -56,8 +56,8 @@ export class Wal {
   }
 
   /**
-   * Call this before each write. It renews the WAL's seal if needed; doing that here leaves a store that is only read
-   * unchanged. Throws if the database files were removed or replaced.
+   * Call this before each write. Renews the WAL's seal if needed. Sealing is delayed until a write, so that merely
+   * reading a store does not change its files. Throws if the database files were removed or replaced.
    */
   beforeWrite(): void {
     this.options.monitor.assertIntact();
@@ -86,9 +86,9 @@ export class Wal {
   /** To be called before the database is closed; closing copies the WAL into the file. */
   close(): void {
     clearTimeout(this.#timer);
-    if (this.options.monitor.findLoss()) return;
+    if (this.#areFilesLost()) return;
     try {
-      // finish a rotation that was interrupted between the checkpoint and writing the new seal
+      // Finish a rotation that was interrupted after the checkpoint, but before the new seal was written.
       const seal = readSeal(this.db);
       if (seal && !seal.isWhole) writeSeal(this.db, { ...seal, isWhole: true });
     } catch {
@@ -96,40 +96,58 @@ export class Wal {
     }
   }
 
+  /** Whether the database file or its WAL was removed, moved or replaced. */
+  #areFilesLost(): boolean {
+    return this.options.monitor.findLoss() !== undefined;
+  }
+
   #tryToRotate(mode: CheckpointMode): void {
-    if (this.options.monitor.findLoss()) return;
+    if (this.#areFilesLost()) return;
     try {
       this.#rotate(mode);
     } catch {
-      // the next write tries again, and reports the error
+      // The next write tries again, and reports the error.
     }
   }
 
+  /**
+   * Checkpoints the WAL, and begins it again with a new seal. A seal's `isWhole` tells whether the database file is
+   * complete without its WAL.
+   */
   #rotate(mode: CheckpointMode): void {
     this.#isSealed = false;
     const id = newSealId();
     const storedSealId = readSeal(this.db)?.id ?? id;
+
     // The checkpoint copies this seal into the database file, which marks the file as incomplete without its WAL.
     writeSeal(this.db, { id, before: this.#sealId ?? storedSealId, isWhole: false });
+    // If the WAL was empty, it now starts with that seal.
     this.#sealId ??= id;
+
+    // After an incomplete checkpoint, the WAL does not restart, so it keeps its ID.
     const isCheckpointComplete = this.#checkpoint(mode);
     if (isCheckpointComplete) this.#sealId = id;
+
     // This seal reaches the database file only with the next checkpoint, at which point the file is complete.
     writeSeal(this.db, { id: this.#sealId, before: this.#sealId, isWhole: true });
     this.#isSealed = isCheckpointComplete;
     this.#bytes = 0;
   }
 
+  #holdsOnlySeal(): boolean {
+    const size = statSync(this.options.walFile, { throwIfNoEntry: false })?.size ?? 0;
+    return size <= sealedBytes(this.#pageSize);
+  }
+
   /** Runs a checkpoint. Returns true if the entire WAL was copied to the database file, so that the WAL restarts. */
   #checkpoint(mode: CheckpointMode): boolean {
     // Skip fsync if the WAL holds nothing but a seal. If a power cut loses that seal, the only data lost with it are
     // the writes of about the next half minute.
-    const skipsSync =
-      !this.options.fsync &&
-      (statSync(this.options.walFile, { throwIfNoEntry: false })?.size ?? 0) <= sealedBytes(this.#pageSize);
+    const skipsSync = !this.options.fsync && this.#holdsOnlySeal();
     try {
       if (skipsSync) this.db.pragma("synchronous = OFF");
-      return this.db.pragma(`wal_checkpoint(${mode})`, { simple: true }) === 0;
+      const busyFlag = this.db.pragma(`wal_checkpoint(${mode})`, { simple: true });
+      return busyFlag === 0;
     } catch {
       // The checkpoint can fail if the disk is full. No data is lost, because it is still in the WAL.
       return false;

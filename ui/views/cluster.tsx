@@ -42,6 +42,8 @@ function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, f
     const events = filterEvents(latestEvents(state), filter);
     return events.length > 0 && <Events of={events} texts={texts} />;
   }
+
+  // `moment` is the point in the history that the page shows. It is undefined for the live state.
   const waitReasons = reasonsAt(state.reasonLog, fullModel.snapshot, state.moment);
   const searchResults = search(fullModel, filter.query);
   const model = filter.problemsOnly ? filterToProblems(searchResults, waitReasons, view === "map") : searchResults;
@@ -92,19 +94,21 @@ interface EmptyProps {
   readonly onClear: () => void;
 }
 
+/** Replaces a view that has nothing to show. If a filter is set, offers to clear it. */
 function Empty({ view, state: { texts, lab, moment }, filter, onClear }: EmptyProps) {
   const query = filter.query.trim();
   if (query || filter.problemsOnly) {
-    const text = filter.problemsOnly ? texts.noProblemsFor(query) : texts.noResults(query);
+    const queryText = filter.problemsOnly ? texts.noProblemsFor(query) : texts.noResults(query);
     return (
       <div class="nothing">
-        <p role="status">{query ? text : texts.noProblems}</p>
+        <p role="status">{query ? queryText : texts.noProblems}</p>
         <button type="button" onClick={onClear}>
           {texts.showAll}
         </button>
       </div>
     );
   }
+
   const emptyMessages = {
     services: texts.noServices,
     volumes: texts.noVolumes,
@@ -112,12 +116,11 @@ function Empty({ view, state: { texts, lab, moment }, filter, onClear }: EmptyPr
     events: texts.noEvents,
   };
   const isPodView = view === "map" || view === "workloads";
+  const isLive = moment === undefined;
   return (
     <div class="nothing">
       <p>{isPodView ? texts.noWorkloads : emptyMessages[view]}</p>
-      {isPodView && !lab && moment === undefined && (
-        <Code text="kubectl create deployment web --image nginx --replicas 3" />
-      )}
+      {isPodView && !lab && isLive && <Code text="kubectl create deployment web --image nginx --replicas 3" />}
     </div>
   );
 }
@@ -131,6 +134,7 @@ export function Cluster({ state, actions }: ClusterProps) {
   const [view, setView] = useView();
   const [filter, setFilter] = useState(NO_FILTER);
   const content = useContent(view, state, filter);
+
   const panel = useRef<HTMLDivElement>(null);
   const rovingFocusProps = useRovingFocus(panel);
   // Scroll to the top when the view or filter changes.
@@ -138,12 +142,15 @@ export function Cluster({ state, actions }: ClusterProps) {
     panel.current?.parentElement?.scrollTo(0, 0);
   }, [view, filter]);
   useRevealSubject(panel, state.lab?.course);
+
+  // The keys of the objects that are related to the selected one.
   const related = useContext(RelatedKeys);
   const clearFilter = (): void => {
     setFilter(NO_FILTER);
     // Move the focus to the tab, because the focused button is about to disappear.
     document.getElementById(`tab-${view}`)?.focus();
   };
+
   return (
     <main class={related.size > 0 ? "cluster calm" : "cluster"}>
       <Toolbar view={view} filter={filter} texts={state.texts} onView={setView} onFilter={setFilter} />

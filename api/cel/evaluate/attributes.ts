@@ -36,12 +36,19 @@ function qualify(frame: { cost: number }, target: CelResult, key: CelResult, opt
   if (isFailed(target)) return target;
   const inner = target instanceof Optional ? target.content : target;
   if (inner === undefined) return Optional.none;
-  const isOptional = optional || target instanceof Optional;
   const found = isFailed(key) ? key : (keyTypeError(key) ?? find(inner, key));
+
+  const isOptional = optional || target instanceof Optional;
+  if (!isOptional) {
+    frame.cost++;
+    return found === undefined ? missingKeyError(inner, key as CelValue) : found;
+  }
+
   // An optional selection is charged only if it finds a value.
-  if (!isOptional || (found !== undefined && !isFailed(found))) frame.cost++;
-  if (found === undefined) return isOptional ? Optional.none : missingKeyError(inner, key as CelValue);
-  return isOptional && !isFailed(found) ? Optional.of(found) : found;
+  if (found === undefined) return Optional.none;
+  if (isFailed(found)) return found;
+  frame.cost++;
+  return Optional.of(found);
 }
 
 const OBJECT_PROTOTYPE = Object.prototype;
@@ -53,9 +60,10 @@ export function fieldStep(root: CelStep, name: string, optional: boolean, source
   const error = new CelError(`no such key: ${sourceName}`);
   return (frame) => {
     const target = root(frame);
-    // The target is nearly always a plain object from JSON.parse.
-    if (typeof target !== "object" || target === null || Object.getPrototypeOf(target) !== OBJECT_PROTOTYPE)
-      return qualify(frame, target, name, false);
+    // The target is nearly always a plain object from JSON.parse, which takes the fast path.
+    const isPlainObject =
+      typeof target === "object" && target !== null && Object.getPrototypeOf(target) === OBJECT_PROTOTYPE;
+    if (!isPlainObject) return qualify(frame, target, name, optional);
     frame.cost++;
     const value = (target as Record<string, CelValue>)[name];
     return value === undefined ? error : value;
@@ -77,8 +85,11 @@ export function testStep(root: CelStep, name: string): CelStep {
     if (isFailed(target)) return target;
     const inner = target instanceof Optional ? target.content : target;
     if (inner === undefined) return false;
+
     const found = find(inner, name);
+    // A test on an optional value is charged only if it finds the field.
     if (!(target instanceof Optional) || found !== undefined) frame.cost++;
-    return found !== undefined && isFailed(found) ? found : found !== undefined;
+    if (found === undefined) return false;
+    return isFailed(found) ? found : true;
   };
 }

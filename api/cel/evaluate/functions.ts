@@ -36,13 +36,10 @@ const stringPredicate =
 function matches(text: string, pattern: string): boolean {
   try {
     return goRegExp(pattern).test(text);
-  } catch (e) {
-    return e instanceof RegExpError ? fail(e.message) : raise(e);
+  } catch (error) {
+    if (error instanceof RegExpError) return fail(error.message);
+    throw error;
   }
-}
-
-function raise(e: unknown): never {
-  throw e;
 }
 
 /** Functions that accept any arguments and report wrong types themselves. */
@@ -56,17 +53,18 @@ export const UNGUARDED: CelLibrary = {
   type: (value: CelValue) => new TypeValue(typeName(value)),
 };
 
+/** Go's zero time, January 1 of the year 1, in nanoseconds since the Unix epoch. */
+const ZERO_TIME_NS = -62_135_596_800_000_000_000n;
+
 /** Whether a value is the zero value of its type. Source: traits.Zeroer. */
 function isZero(value: CelValue): boolean {
   if (typeof value !== "object") return !value;
   if (value === null) return true;
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length === 0;
   if (value instanceof Double || value instanceof Uint) return Number(value.value) === 0;
-  // Go's zero time is January 1 of the year 1.
-  if (value instanceof Timestamp) return value.ns === -62_135_596_800_000_000_000n;
-  return isMap(value)
-    ? mapSize(value) === 0
-    : typeName(value) === "google.protobuf.Duration" && (value as CelDuration).ns === 0n;
+  if (value instanceof Timestamp) return value.ns === ZERO_TIME_NS;
+  if (isMap(value)) return mapSize(value) === 0;
+  return typeName(value) === "google.protobuf.Duration" && (value as CelDuration).ns === 0n;
 }
 
 const unwrap = (list: readonly Optional[]): CelList =>
@@ -87,7 +85,7 @@ function insert(map: CelMap, key: CelValue, value: CelValue): CelMap {
 /** Implements both forms of `cel.@mapInsert`: `(map, key, value)`, and `(map, otherMap)`, which inserts all entries. */
 function insertEntryOrMap(map: CelMap, keyOrMap: CelValue, value?: CelValue): CelMap {
   if (value !== undefined || !isMap(keyOrMap)) return insert(map, keyOrMap, value as CelValue);
-  for (const [k, value] of mapEntries(keyOrMap)) insert(map, k, value);
+  for (const [entryKey, entryValue] of mapEntries(keyOrMap)) insert(map, entryKey, entryValue);
   return map;
 }
 

@@ -8,9 +8,11 @@ const INT_MAX = 2n ** 63n - 1n;
 const MIN_TIMESTAMP = -62_135_596_800n * SECOND;
 const END_TIMESTAMP = 253_402_300_800n * SECOND;
 
+const overflowsInt64 = (value: bigint): boolean => value > INT_MAX || value < -INT_MAX - 1n;
+
 /** Creates a duration. Throws if the nanoseconds overflow an int64. */
 export const durationOf = (ns: bigint): CelDuration =>
-  ns > INT_MAX || ns < -INT_MAX - 1n ? fail("integer overflow") : new CelDuration(ns);
+  overflowsInt64(ns) ? fail("integer overflow") : new CelDuration(ns);
 
 /** Creates a timestamp. Throws if it is outside the years 1 to 9999. */
 export const timestampOf = (ns: bigint, offset = 0): Timestamp =>
@@ -35,25 +37,31 @@ const daysInMonth = (year: number, month: number): number =>
 export function parseTimestamp(text: string): { readonly ns: bigint; readonly offset: number } | undefined {
   const match = TIMESTAMP.exec(text);
   if (!match) return undefined;
-  const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number) as [
-    number,
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
-  const [fraction, offsetSign, offsetHourText, offsetMinuteText] = match.slice(7);
+  const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number);
+  const [fraction = "", offsetSign, offsetHourText, offsetMinuteText] = match.slice(7);
   const offsetHour = Number(offsetHourText ?? 0);
   const offsetMinute = Number(offsetMinuteText ?? 0);
-  if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month) || hour > 23 || minute > 59 || second > 59)
-    return undefined;
+
+  if (month < 1 || month > 12 || day < 1 || day > daysInMonth(year, month)) return undefined;
+  if (hour > 23 || minute > 59 || second > 59) return undefined;
   if (offsetHour > 24 || offsetMinute > 59) return undefined;
+
   const offset = (offsetHour * 3600 + offsetMinute * 60) * (offsetSign === "-" ? -1 : 1);
   // Use `setUTCFullYear`, because Date.UTC reads the years 0 to 99 as 1900 to 1999.
-  const millis =
-    new Date(0).setUTCFullYear(year, month - 1, day) + ((hour * 60 + minute) * 60 + second - offset) * 1000;
-  return { ns: BigInt(millis) * 1_000_000n + BigInt((fraction ?? "").slice(0, 9).padEnd(9, "0")), offset };
+  const midnightMillis = new Date(0).setUTCFullYear(year, month - 1, day);
+  const secondOfDay = (hour * 60 + minute) * 60 + second;
+  const millis = midnightMillis + (secondOfDay - offset) * 1000;
+  const nanos = BigInt(fraction.slice(0, 9).padEnd(9, "0"));
+  return { ns: BigInt(millis) * 1_000_000n + nanos, offset };
+}
+
+/** Formats a UTC offset, given in seconds, as `Z` or like `-08:00`. */
+function formatUtcOffset(offset: number): string {
+  if (offset === 0) return "Z";
+  const twoDigits = (n: number): string => String(Math.trunc(n)).padStart(2, "0");
+  const hours = twoDigits(Math.abs(offset) / 3600);
+  const minutes = twoDigits((Math.abs(offset) / 60) % 60);
+  return `${offset < 0 ? "-" : "+"}${hours}:${minutes}`;
 }
 
 /**
@@ -63,20 +71,18 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
 export function timestampText({ ns, offset }: Timestamp): string {
   const { millis, nanos } = splitSeconds(ns);
   const fraction = nanos === 0 ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;
-  const twoDigits = (n: number): string => String(Math.trunc(n)).padStart(2, "0");
-  const zone =
-    offset === 0
-      ? "Z"
-      : `${offset < 0 ? "-" : "+"}${twoDigits(Math.abs(offset) / 3600)}:${twoDigits((Math.abs(offset) / 60) % 60)}`;
-  return `${new Date(millis + offset * 1000).toISOString().slice(0, 19)}${fraction}${zone}`;
+  const localTime = new Date(millis + offset * 1000).toISOString().slice(0, "YYYY-MM-DDTHH:MM:SS".length);
+  return `${localTime}${fraction}${formatUtcOffset(offset)}`;
 }
 
 /** Splits a time into whole seconds, expressed in milliseconds, and the remaining nanoseconds. */
 function splitSeconds(ns: bigint): { readonly millis: number; readonly nanos: number } {
+  // The remainder must not be negative, even for times before 1970.
   const nanos = ((ns % SECOND) + SECOND) % SECOND;
   return { millis: Number((ns - nanos) / 1_000_000n), nanos: Number(nanos) };
 }
 
+/** Nanoseconds per unit. Microseconds can be written with the micro sign (U+00B5) or the Greek letter mu (U+03BC). */
 const UNITS: Readonly<Record<string, bigint>> = {
   ns: 1n,
   us: 1000n,
@@ -87,7 +93,13 @@ const UNITS: Readonly<Record<string, bigint>> = {
   m: 60n * SECOND,
   h: 3600n * SECOND,
 };
+/** Matches an optional sign, followed by either `0` or a series of numbers with units. */
 const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
+/** Captures the integer part, the fraction and the unit of each number in a duration. */
+const DURATION_TERM = /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g;
+const MAX_INTEGER_DIGITS = 1000;
+/** Further digits add less than a nanosecond. */
+const MAX_FRACTION_DIGITS = 18;
 
 /**
  * Parses a duration such as `1h30m` into nanoseconds. Returns undefined if Go would reject it. Source:
@@ -96,17 +108,15 @@ const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|
 export function parseDuration(text: string): bigint | undefined {
   if (!DURATION.test(text)) return undefined;
   let total = 0n;
-  for (const [, integerPart = "", fraction = "", unit] of text.matchAll(
-    /(\d*)(?:\.(\d*))?(ns|us|\u00b5s|\u03bcs|ms|s|m|h)/g,
-  )) {
-    const size = UNITS[unit];
-    if (integerPart.length > 1000) return undefined;
-    // Further digits add less than a nanosecond.
-    const digits = fraction.slice(0, 18);
-    total += BigInt(integerPart || "0") * size + (BigInt(digits || "0") * size) / 10n ** BigInt(digits.length);
+  for (const [, integerPart = "", fraction = "", unit] of text.matchAll(DURATION_TERM)) {
+    if (integerPart.length > MAX_INTEGER_DIGITS) return undefined;
+    const unitNs = UNITS[unit];
+    const digits = fraction.slice(0, MAX_FRACTION_DIGITS);
+    const fractionNs = (BigInt(digits || "0") * unitNs) / 10n ** BigInt(digits.length);
+    total += BigInt(integerPart || "0") * unitNs + fractionNs;
   }
   if (text.startsWith("-")) total = -total;
-  return total > INT_MAX || total < -INT_MAX - 1n ? undefined : total;
+  return overflowsInt64(total) ? undefined : total;
 }
 
 function zoneOffset(zone: string, millis: number): number {

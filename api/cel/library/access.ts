@@ -1,4 +1,8 @@
-/** Authorization checks in expressions. Source: apiserver pkg/cel/library/authz.go. */
+/**
+ * Authorization checks in expressions. Each call in a chain such as
+ * `authorizer.group("apps").resource("deployments").check("get").allowed()` works on one of the classes below. Source:
+ * apiserver pkg/cel/library/authz.go.
+ */
 import { nameIsDNSLabel, nameIsDNSSubdomain } from "../../machinery/names.js";
 import { type CelLibrary, fail, SpecialValue } from "../evaluate/values.js";
 
@@ -93,8 +97,9 @@ const withField =
     new ResourceCheck(authorizer, { ...resource, [field]: value });
 
 function serviceAccount({ authorize }: CelAuthorizer, namespace: string, name: string): CelAuthorizer {
-  if (nameIsDNSSubdomain(name, false).length > 0) fail("Invalid service account name");
-  if (nameIsDNSLabel(namespace, false).length > 0) fail("Invalid service account namespace");
+  const isPrefix = false;
+  if (nameIsDNSSubdomain(name, isPrefix).length > 0) fail("Invalid service account name");
+  if (nameIsDNSLabel(namespace, isPrefix).length > 0) fail("Invalid service account namespace");
   return new CelAuthorizer(authorize, {
     name: `system:serviceaccount:${namespace}:${name}`,
     groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`],

@@ -54,9 +54,13 @@ class CIDR extends SpecialValue {
   }
 }
 
-/** Sets the bits after the prefix to zero. The low byte of `0xff00 >> n` is a mask of n leading ones. */
+/** Sets the bits after the prefix to zero. */
 const masked = (bytes: AddressBytes, prefixLength: number): AddressBytes =>
-  bytes.map((byte, i) => byte & (0xff00 >> Math.min(8, Math.max(0, prefixLength - 8 * i))));
+  bytes.map((byte, i) => {
+    const keptBits = Math.min(8, Math.max(0, prefixLength - 8 * i));
+    // The low byte of `0xff00 >> n` is a mask of n leading ones.
+    return byte & (0xff00 >> keptBits);
+  });
 
 function parseIP(text: string): IP {
   const parsed = parseAddress(text);
@@ -91,6 +95,7 @@ const byFamily =
 
 const allBytesAre = (byte: number) => (bytes: AddressBytes) => bytes.every((item) => item === byte);
 const isUnspecified = byFamily(allBytesAre(0), allBytesAre(0));
+/** Matches 127.0.0.0/8 and ::1. */
 const isLoopback = byFamily(
   ([a]) => a === 127,
   (bytes) => bytes.every((byte, i) => byte === (i === 15 ? 1 : 0)),
@@ -114,8 +119,9 @@ export const IPS: CelLibrary = {
     return net.prefixLength <= inner.prefixLength && net.contains(inner.bytes);
   },
   containsIP: (net: CIDR, other: IP | string) => {
-    if (typeof other === "string" && !isIP(other)) fail("no such overload");
-    return net.contains((typeof other === "string" ? parseIP(other) : other).bytes);
+    if (typeof other !== "string") return net.contains(other.bytes);
+    if (!isIP(other)) fail("no such overload");
+    return net.contains(parseIP(other).bytes);
   },
   family: ({ bytes }: IP) => (bytes.length === 4 ? 4 : 6),
   ip: (value: string | CIDR) => (typeof value === "string" ? parseIP(value) : new IP(value.bytes)),

@@ -3,11 +3,13 @@ import { quote } from "../../machinery/field.js";
 import { invoke, isFailed } from "../evaluate/step.js";
 import { type CelLibrary, fail, intOf, SpecialValue } from "../evaluate/values.js";
 
+/** One dot-separated part of a prerelease, such as `rc` or `1` in `1.0.0-rc.1`. */
 type Identifier = bigint | string;
 
 export class Semver extends SpecialValue {
   readonly type = "kubernetes.Semver";
   constructor(
+    /** The major, minor and patch versions. */
     readonly numbers: readonly bigint[],
     readonly prerelease: readonly Identifier[],
   ) {
@@ -25,19 +27,21 @@ function parseNumber(text: string, partName: string): bigint {
   return parseUint64(text);
 }
 
+const MAX_UINT64_DIGITS = 20;
+
 function parseUint64(text: string): bigint {
   if (text === "") fail(`strconv.ParseUint: parsing "": invalid syntax`);
-  return text.length > 20 || BigInt(text) >= 2n ** 64n
-    ? fail(`strconv.ParseUint: parsing ${quote(text)}: value out of range`)
-    : BigInt(text);
+  if (text.length > MAX_UINT64_DIGITS || BigInt(text) >= 2n ** 64n)
+    fail(`strconv.ParseUint: parsing ${quote(text)}: value out of range`);
+  return BigInt(text);
 }
 
 function parseIdentifier(text: string): Identifier {
   if (text === "") fail("Prerelease is empty");
-  if (/^\d+$/.test(text))
-    return /^0\d/.test(text)
-      ? fail(`Numeric PreRelease version must not contain leading zeroes ${quote(text)}`)
-      : parseUint64(text);
+  if (/^\d+$/.test(text)) {
+    if (/^0\d/.test(text)) fail(`Numeric PreRelease version must not contain leading zeroes ${quote(text)}`);
+    return parseUint64(text);
+  }
   return /^[0-9A-Za-z-]+$/.test(text) ? text : fail(`Invalid character(s) found in prerelease ${quote(text)}`);
 }
 
@@ -52,10 +56,14 @@ export function parseSemver(text: string): Semver {
   const [major = "", minor, ...others] = text.split(".");
   if (minor === undefined || others.length === 0) return fail("No Major.Minor.Patch elements found");
   const numbers = [parseNumber(major, "Major"), parseNumber(minor, "Minor")];
+
+  // The rest has the form `patch-prerelease+build`.
   const [release, build] = splitOnce(others.join("."), "+");
   const [patch, prerelease] = splitOnce(release, "-");
   numbers.push(parseNumber(patch, "Patch"));
   const identifiers = prerelease === undefined ? [] : prerelease.split(".").map(parseIdentifier);
+
+  // Build metadata is validated, but not kept.
   for (const part of build?.split(".") ?? []) {
     if (part === "") fail("Build meta data is empty");
     if (!/^[0-9A-Za-z-]+$/.test(part)) fail(`Invalid character(s) found in build meta data ${quote(part)}`);
@@ -63,17 +71,21 @@ export function parseSemver(text: string): Semver {
   return new Semver(numbers, identifiers);
 }
 
+/** Strips leading zeros, but keeps or adds one if no digit follows: `007` becomes `7`, and `00-rc` becomes `0-rc`. */
+const stripLeadingZeros = (part: string): string =>
+  part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part;
+
 /** Normalizes a version, for example `v1.02` to `1.2.0`. Source: normalizeAndParse. */
 function normalizeVersion(text: string): string {
   const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
-  const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];
-  // Strip leading zeros, but keep or add one if no digit follows: `007` becomes `7`, and `00-rc` becomes `0-rc`.
-  const withoutLeadingZeros = parts.map((part) =>
-    part.length > 1 ? part.replace(/^0*(?=\d)/, "").replace(/^0*(?!\d)/, "0") : part,
-  );
-  if (withoutLeadingZeros.length < 3 && /[+-]/.test(withoutLeadingZeros[withoutLeadingZeros.length - 1]))
+  const parts = [major];
+  if (minor !== undefined) parts.push(minor);
+  if (others.length > 0) parts.push(others.join("."));
+
+  if (parts.length < 3 && /[+-]/.test(parts[parts.length - 1]))
     fail("short version cannot contain PreRelease/Build meta data");
-  return [...withoutLeadingZeros, "0", "0"].slice(0, 3).join(".");
+  while (parts.length < 3) parts.push("0");
+  return parts.map(stripLeadingZeros).join(".");
 }
 
 const toSemver = (text: string, normalize = false): Semver => parseSemver(normalize ? normalizeVersion(text) : text);
@@ -88,10 +100,14 @@ function compareIdentifiers(a: Identifier, b: Identifier): number {
 }
 
 export function compareVersions(a: Semver, b: Semver): number {
-  for (const [i, number] of a.numbers.entries()) if (number !== b.numbers[i]) return number < b.numbers[i] ? -1 : 1;
+  for (const [i, number] of a.numbers.entries()) {
+    if (number !== b.numbers[i]) return number < b.numbers[i] ? -1 : 1;
+  }
+
   // A version comes after its prereleases.
-  if (a.prerelease.length === 0 || b.prerelease.length === 0)
-    return Number(b.prerelease.length > 0) - Number(a.prerelease.length > 0);
+  if (a.prerelease.length === 0) return b.prerelease.length === 0 ? 0 : 1;
+  if (b.prerelease.length === 0) return -1;
+
   for (const [i, identifier] of a.prerelease.entries()) {
     const other = b.prerelease[i];
     if (other === undefined) return 1;

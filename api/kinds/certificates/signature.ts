@@ -9,6 +9,7 @@ interface Scheme {
   readonly insecure?: string;
 }
 
+/** Signature algorithms by OID. */
 const SCHEMES: Readonly<Record<string, Scheme>> = {
   "1.2.840.113549.1.1.4": { key: "RSA", insecure: "MD5-RSA" },
   "1.2.840.113549.1.1.5": { key: "RSA", hash: "sha1" },
@@ -42,12 +43,13 @@ const PSS_HASHES: Readonly<Record<string, string>> = { "201 20": "sha256", "202 
 function parseScheme({ oid, parameters }: AlgorithmIdentifier): Scheme | undefined {
   if (oid === ED25519) return parameters.length === 0 ? { key: "Ed25519" } : undefined;
   if (oid !== PSS) return SCHEMES[oid];
-  const [, , hash, salt] = PSS_PARAMETERS.exec(parameters.toString("hex")) ?? [];
-  const name = PSS_HASHES[`${hash} ${salt}`];
+  const [, , hashOidSuffix, saltLength] = PSS_PARAMETERS.exec(parameters.toString("hex")) ?? [];
+  const name = PSS_HASHES[`${hashOidSuffix} ${saltLength}`];
   return name ? { key: "RSA", hash: name } : undefined;
 }
 
 const UNSUPPORTED = "x509: cannot verify signature: algorithm unimplemented";
+/** Maps Node's key types to their algorithm, and to the Go type that error messages name. */
 const GO_KEYS: Readonly<Record<string, readonly [scheme: Scheme["key"], type: string]>> = {
   rsa: ["RSA", "*rsa.PublicKey"],
   ec: ["ECDSA", "*ecdsa.PublicKey"],
@@ -74,11 +76,15 @@ function validateRsaKey(key: KeyObject): string | undefined {
 
 export interface SignedContent {
   readonly algorithm: AlgorithmIdentifier;
+  /** The bytes that the signature covers. */
   readonly signed: Buffer;
   readonly signature: Buffer;
 }
 
-/** Verifies a signature, and returns an error message on failure. SHA-1 is accepted only for CSRs. */
+/**
+ * Verifies a signature, and returns an error message on failure. `sha1` says whether SHA-1 is accepted, which is the
+ * case only for CSRs.
+ */
 export function verifySignature(
   { algorithm, signed, signature }: SignedContent,
   key: KeyObject | undefined,
@@ -86,15 +92,17 @@ export function verifySignature(
 ): string | undefined {
   const scheme = parseScheme(algorithm);
   if (!scheme) return UNSUPPORTED;
-  const insecure =
-    scheme.insecure ?? (scheme.hash === "sha1" && sha1 === "no sha1" ? SHA1_NAMES[scheme.key] : undefined);
-  if (insecure) return `x509: cannot verify signature: insecure algorithm ${insecure}`;
+  const isRejectedSha1 = scheme.hash === "sha1" && sha1 === "no sha1";
+  const insecureName = isRejectedSha1 ? SHA1_NAMES[scheme.key] : scheme.insecure;
+  if (insecureName) return `x509: cannot verify signature: insecure algorithm ${insecureName}`;
+
   const [keyAlgorithm, type] = GO_KEYS[key?.asymmetricKeyType ?? ""] ?? [];
   if (!key || !keyAlgorithm) return UNSUPPORTED;
   if (keyAlgorithm !== scheme.key)
     return `x509: signature algorithm specifies an ${scheme.key} public key, but have public key of type ${type}`;
   const error = keyAlgorithm === "RSA" ? validateRsaKey(key) : undefined;
   if (error) return `crypto/rsa: ${error}`;
+
   const padding =
     algorithm.oid === PSS
       ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }

@@ -38,13 +38,19 @@ function readVariable({ env = [], envFrom = [] }: Container, name: string, readC
   if (variable) return variable.value ?? "";
   return envFrom
     .filter(({ prefix = "" }) => name.startsWith(prefix))
-    .map(
-      ({ prefix = "", configMapRef, secretRef }) =>
-        (secretRef ? readConfig("Secret", secretRef.name) : readConfig("ConfigMap", configMapRef?.name))[
-          name.slice(prefix.length)
-        ],
-    )
+    .map(({ prefix = "", configMapRef, secretRef }) => {
+      const data = secretRef ? readConfig("Secret", secretRef.name) : readConfig("ConfigMap", configMapRef?.name);
+      return data[name.slice(prefix.length)];
+    })
     .findLast((value) => value !== undefined);
+}
+
+/** Finds the data directory in a command line or a configuration file. Comment lines are ignored. */
+function findDirectorySetting(image: DatabaseImage, text = ""): string | undefined {
+  // Captures the value after the setting's name, as in `--datadir=/data` or `dbPath: "/data"`.
+  const setting = new RegExp(`(?:${image.setting})[ =:"']+([^\\s"';]+)`, "m");
+  const withoutComments = text.replace(/^[ \t]*#.*/gm, "");
+  return setting.exec(withoutComments)?.[1];
 }
 
 /** Returns the database's data directory, or undefined if it is computed at run time. */
@@ -59,18 +65,39 @@ function findDataDirectory(
   const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
     volume ? Object.values(readConfig(kind, name)) : [],
   );
-  // Captures the value after the setting's name, as in `--datadir=/data` or `dbPath: "/data"`.
-  const setting = new RegExp(`(?:${image.setting})[ =:"']+([^\\s"';]+)`, "m");
-  // In order of precedence: the command line, files (without comment lines), the environment, the working directory,
-  // the default.
+  const commandLine = [...(container.command ?? []), ...(container.args ?? [])].join(" ");
+  const configured = [commandLine, ...files].map((text) => findDirectorySetting(image, text)).find(Boolean);
+
+  // In order of precedence: the command line, files, the environment, the working directory, the default.
   const directory =
-    [[...(container.command ?? []), ...(container.args ?? [])].join(" "), ...files]
-      .map((text = "") => setting.exec(text.replace(/^[ \t]*#.*/gm, ""))?.[1])
-      .find(Boolean) ??
+    configured ??
     (image.variable && readVariable(container, image.variable, readConfig)) ??
     (image.usesWorkingDir && container.workingDir) ??
     image.dataDirectory;
   return directory.startsWith("/") && !directory.includes("$") ? normalize(directory) : undefined;
+}
+
+/** Chooses the claim's volume that is probably meant for the container's data. */
+function findIntendedClaim(
+  spec: PodSpec,
+  container: Container,
+  claimVolumeNames: readonly string[],
+): string | undefined {
+  const mountsClaim = ({ volumeMounts = [] }: Container, claim: string): boolean =>
+    volumeMounts.some(({ name }) => name === claim);
+  // Prefer a claim that this container mounts, and otherwise take one that no container mounts.
+  return (
+    claimVolumeNames.find((name) => mountsClaim(container, name)) ??
+    claimVolumeNames.find((name) => !spec.containers.some((other) => mountsClaim(other, name)))
+  );
+}
+
+function findInnermostMount(container: Container, directory: string): { name: string; path: string } | undefined {
+  return container.volumeMounts
+    ?.map(({ name, mountPath }) => ({ name, path: normalize(mountPath) }))
+    .filter(({ path }) => contains(path, directory))
+    .sort((a, b) => b.path.length - a.path.length)
+    .at(0);
 }
 
 function findMisplacedData(
@@ -81,26 +108,19 @@ function findMisplacedData(
 ): Pick<RawFinding, "message" | "fix"> | undefined {
   const image = findDatabaseImage(container.image ?? "");
   if (!image || !runsServer(container, image)) return undefined;
-  const mountsClaim = ({ volumeMounts = [] }: Container, claim: string): boolean =>
-    volumeMounts.some(({ name }) => name === claim);
-  // Prefer a claim that this container mounts, and otherwise take one that no container mounts.
-  const claim =
-    claimVolumeNames.find((name) => mountsClaim(container, name)) ??
-    claimVolumeNames.find((name) => !spec.containers.some((other) => mountsClaim(other, name)));
-  const directory = claim && findDataDirectory(spec, container, image, readConfig);
+  const claim = findIntendedClaim(spec, container, claimVolumeNames);
+  if (!claim) return undefined;
+  const directory = findDataDirectory(spec, container, image, readConfig);
   if (!directory) return undefined;
-  // The innermost mount that contains the data directory.
-  const mount = container.volumeMounts
-    ?.map(({ name, mountPath }) => ({ name, path: normalize(mountPath) }))
-    .filter(({ path }) => contains(path, directory))
-    .sort((a, b) => b.path.length - a.path.length)
-    .at(0);
+
+  const mount = findInnermostMount(container, directory);
   const isInImageVolume = contains(image.volume, directory);
   if (!mount || !claimVolumeNames.includes(mount.name))
     return {
       message: say`the data directory ${directory} of container ${container.name} is not on its claim`,
       fix: say`mount the volume ${claim} at ${isInImageVolume ? image.volume : directory}`,
     };
+
   // The data directory is below the claim's mount, but the image's VOLUME may lie in between. containerd mounts a
   // temporary folder at each VOLUME, unless the pod has a mount at exactly that path.
   if (!isInImageVolume || contains(image.volume, mount.path)) return undefined;
@@ -114,12 +134,14 @@ export const checkDataDirectories: Rule = ({ informers }, subject) => {
   const { ref, object } = subject;
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
+
   const templates = isKind(object, "StatefulSet", ref.kind) ? (object.spec.volumeClaimTemplates ?? []) : [];
   const claimVolumeNames = [
     ...templates.map(({ metadata }) => metadata.name ?? ""),
     ...(spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) => (persistentVolumeClaim ? [name] : [])),
   ];
   if (claimVolumeNames.length === 0) return [];
+
   const readConfig: ReadConfig = (kind, name = "") => {
     const { data = {} } = findConfig(informers, ref.namespace, { kind, name }) ?? {};
     if (kind === "ConfigMap") return data;

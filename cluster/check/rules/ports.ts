@@ -33,25 +33,40 @@ function suggestPortFix(ports: readonly ContainerPort[]): Phrase {
   return choices.length > 0 ? say`${declarePortFix}, or ${say`use one of: ${formatList(choices)}`}` : declarePortFix;
 }
 
-/** Returns the probes of a container that use an undeclared port. */
-function undeclaredProbes(
+interface ProbePortUse {
+  /** The container's field, such as `readinessProbe`. */
+  readonly probe: string;
+  /** The probe's field, such as `httpGet`. */
+  readonly handler: string;
+  readonly port: string | number;
+}
+
+function isProbePortAcceptable(
   spec: PodSpec,
-  container: Container,
-): { probe: string; handler: string; port: string | number }[] {
-  const { ports = [] } = container;
-  return (["startupProbe", "readinessProbe", "livenessProbe"] as const).flatMap((probe) =>
-    (["httpGet", "tcpSocket", "grpc"] as const).flatMap((handler) => {
+  { ports = [] }: Container,
+  port: string | number,
+  host?: string,
+): boolean {
+  if (declares(ports, port)) return true;
+  // A named port is reported even if another container declares it, because the kubelet looks only at the
+  // container's own ports.
+  if (typeof port === "string") return false;
+  // Accept a port number if the probe has its own host, the container declares no ports, or another container
+  // declares it.
+  return Boolean(host) || ports.length === 0 || declares(declaredPorts(spec), port);
+}
+
+/** Returns the probes of a container that use an undeclared port. */
+function undeclaredProbes(spec: PodSpec, container: Container): ProbePortUse[] {
+  const uses: ProbePortUse[] = [];
+  for (const probe of ["startupProbe", "readinessProbe", "livenessProbe"] as const) {
+    for (const handler of ["httpGet", "tcpSocket", "grpc"] as const) {
       const { port, host }: { port?: string | number; host?: string } = container[probe]?.[handler] ?? {};
-      if (port === undefined || declares(ports, port)) return [];
-      // A named port is reported even if another container declares it, because the kubelet looks only at the
-      // container's own ports.
-      const isNamed = typeof port === "string";
-      // Accept a port number if the probe has its own host, the container declares no ports, or another container
-      // declares it.
-      if (!isNamed && (host || ports.length === 0 || declares(declaredPorts(spec), port))) return [];
-      return [{ probe, handler, port }];
-    }),
-  );
+      if (port !== undefined && !isProbePortAcceptable(spec, container, port, host))
+        uses.push({ probe, handler, port });
+    }
+  }
+  return uses;
 }
 
 /** Reports probes that use undeclared ports. Probes usually share a port, so each port is reported once. */
@@ -75,10 +90,13 @@ export const checkProbePorts: Rule = (_context, subject) => {
   });
 };
 
+/** Reports each `targetPort` of a Service that none of the selected pods declares. */
 export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {
   const { ports = [], clusterIP }: ServiceSpec = service.object.spec;
   const specs = selectedPodSpecs(informers, service);
+  if (specs.length === 0) return [];
   const declared = specs.flatMap(declaredPorts);
+
   // An unknown `targetPort` name matters less for a headless Service, whose clients connect to the pods directly. As
   // long as another port has endpoints, DNS still returns the pods' IP addresses, and only this port's SRV records are
   // missing.
@@ -86,15 +104,15 @@ export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {
   const hasEndpoints = ports.some(
     ({ targetPort, protocol }) => typeof targetPort !== "string" || declares(declared, targetPort, protocol),
   );
+  const unknownNameSeverity = isHeadless && hasEndpoints ? "warning" : "error";
+
   return ports.flatMap(({ name, port, targetPort = port, protocol = "TCP" }, i): RawFinding[] => {
-    if (specs.length === 0 || declares(declared, targetPort, protocol)) return [];
+    if (declares(declared, targetPort, protocol)) return [];
     const target = formatPort(targetPort, protocol);
     const common = { object: service.ref, field: `spec.ports[${name || i}].targetPort`, fix: suggestPortFix(declared) };
     if (typeof targetPort === "string") {
       const message = say`port ${port} has no endpoints, because no selected pod has a port named ${target}`;
-      return [
-        { ...common, severity: isHeadless && hasEndpoints ? "warning" : "error", code: "UnknownTargetPort", message },
-      ];
+      return [{ ...common, severity: unknownNameSeverity, code: "UnknownTargetPort", message }];
     }
     if (declared.length === 0 || isHeadless) return [];
     const message = say`port ${port} forwards to port ${target}, which no selected pod declares`;

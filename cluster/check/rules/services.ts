@@ -38,17 +38,27 @@ export function selectedPodSpecs(informers: Informers, { ref, object }: Subject<
 }
 
 /**
+ * Returns the selector's key if it is the only one that does not match, and its value looks like a typo of the label.
+ */
+function findMisspeltKey(selector: Labels, labels: Labels): string | undefined {
+  const [key, ...otherMismatches] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
+  if (otherMismatches.length > 0 || !Object.hasOwn(labels, key)) return undefined;
+  return isMisspelling(selector[key], labels[key]) ? key : undefined;
+}
+
+/**
  * Warns if a Service selects no pod and one value of its selector looks like a typo of a pod's label. Other Services
  * without pods are not reported, because an operator that mockube did not run might create or label their pods.
  */
 export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
   const selector = selectorOf(service.object);
   if (!selector || selectedPodSpecs(informers, service).length > 0) return [];
-  for (const { metadata } of selectPods(informers, service.ref.namespace)) {
+
+  const allPods = selectPods(informers, service.ref.namespace);
+  for (const { metadata } of allPods) {
     const { labels = {} } = metadata ?? {};
-    const [key, ...otherMismatches] = Object.keys(selector).filter((name) => labels[name] !== selector[name]);
-    if (otherMismatches.length > 0 || !Object.hasOwn(labels, key) || !isMisspelling(selector[key], labels[key]))
-      continue;
+    const key = findMisspeltKey(selector, labels);
+    if (key === undefined) continue;
     return [
       {
         severity: "warning",
@@ -77,6 +87,7 @@ const isMisspelling = (wanted: string, actual: string): boolean =>
 export const checkGoverningService: Rule = ({ informers }, subject) => {
   const { ref, object } = subject;
   if (!isKind(object, "StatefulSet", ref.kind) || object.spec.replicas === 0) return [];
+
   const name: string = object.spec.serviceName ?? "";
   const pods = [templateOf(subject), ...podsOf(informers, subject)];
   const selectsPods = (service: Service): boolean => {
@@ -93,15 +104,17 @@ export const checkGoverningService: Rule = ({ informers }, subject) => {
       fix,
     },
   ];
+
   const services = informers.informer(SERVICES);
   const service = services.get(ref.namespace ?? "", name);
-  if (service)
-    return selectsPods(service)
-      ? []
-      : warning(
-          say`Service ${name} does not select them`,
-          say`set the selector of that Service to the labels of the pods`,
-        );
+  if (service) {
+    if (selectsPods(service)) return [];
+    return warning(
+      say`Service ${name} does not select them`,
+      say`set the selector of that Service to the labels of the pods`,
+    );
+  }
+
   const candidates = services
     .list(ref.namespace)
     .filter((candidate) => candidate.spec.clusterIP === "None" && selectsPods(candidate))

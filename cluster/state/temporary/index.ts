@@ -34,7 +34,8 @@ function removeAll(): void {
  */
 const onSignal = Object.assign(
   (signal: NodeJS.Signals): void => {
-    if (process.listeners(signal).some((listener) => !(LISTENER_MARK in listener))) return;
+    const hasOtherListener = process.listeners(signal).some((listener) => !(LISTENER_MARK in listener));
+    if (hasOtherListener) return;
     removeAll();
     removeExitListeners();
     process.kill(process.pid, signal);
@@ -44,7 +45,7 @@ const onSignal = Object.assign(
 
 function addExitListeners(): void {
   process.on("exit", removeAll);
-  // run before other listeners, which may remove themselves when called
+  // Run before other listeners. They may remove themselves when called, and `onSignal` would then not see them.
   for (const signal of SIGNALS) process.prependListener(signal, onSignal);
 }
 
@@ -93,23 +94,28 @@ export function keepFolder(folder: string): void {
   if (trackedFolders.delete(folder) && trackedFolders.size === 0) removeExitListeners();
 }
 
+/**
+ * Whether a path is still reserved, or another temporary folder is in use. The folder of `processTempFolder` does not
+ * count.
+ */
+function isSharedParentNeeded(): boolean {
+  if (reservedPaths.size > 0) return true;
+  return [...trackedFolders].some((other) => other !== sharedParent && other !== getProcessTempFolder());
+}
+
+/** Removes a temporary folder or reserved path, and also the shared parent if it is no longer needed. */
 export async function removeFolder(folder: string): Promise<void> {
   try {
-    // try `rmdir` first: it is ten times faster, and most folders are empty or missing
+    // Try `rmdir` first: it is ten times faster, and most folders are empty or missing.
     rmdirSync(folder);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") await rm(folder, RM_OPTIONS);
   }
+  // The folder is gone, so this only stops tracking it.
   keepFolder(folder);
   reservedPaths.delete(folder);
-  // Also remove the shared parent, unless a path in it is still reserved or another temporary folder is in use. The
-  // folder of `processTempFolder` does not count as in use.
-  if (
-    !sharedParent ||
-    reservedPaths.size > 0 ||
-    [...trackedFolders].some((other) => other !== sharedParent && other !== getProcessTempFolder())
-  )
-    return;
+
+  if (!sharedParent || isSharedParentNeeded()) return;
   const unusedParent = sharedParent;
   sharedParent = undefined;
   await removeFolder(unusedParent);
@@ -122,8 +128,9 @@ async function removeOrphaned(): Promise<void> {
   for (const name of names.filter(isOrphaned)) {
     const folder = path.join(systemTempFolder, name);
     const stats = await lstat(folder).catch(() => undefined);
-    // Windows has no user IDs, and gives each user a temporary folder of their own
-    if (stats?.isDirectory() && (!process.getuid || stats.uid === process.getuid()))
-      await rm(folder, RM_OPTIONS).catch(() => {});
+    if (!stats?.isDirectory()) continue;
+    // Windows has no user IDs, but gives each user a separate temporary folder.
+    const belongsToUser = !process.getuid || stats.uid === process.getuid();
+    if (belongsToUser) await rm(folder, RM_OPTIONS).catch(() => {});
   }
 }

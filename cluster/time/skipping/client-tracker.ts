@@ -48,10 +48,12 @@ export function createClientTracker(onChange: () => void): ClientTracker {
   let isReady = (): boolean => true;
   let connections = 0;
   let lastRequestAt = performance.now();
+
   const noteRequest = (): void => {
     lastRequestAt = performance.now();
     onChange();
   };
+
   const observeStream = (stream: Duplex): void => {
     if (stream.destroyed) return;
     containerStreams.add(stream);
@@ -60,12 +62,33 @@ export function createClientTracker(onChange: () => void): ClientTracker {
       onChange();
     });
   };
+
+  const observeRequest = ({ method, url = "", socket }: IncomingMessage, response: ServerResponse): void => {
+    if (method === "DELETE" && NAMED_POD.test(url)) podDeleteHolds.set(socket, performance.now() + POD_DELETE_HOLD_MS);
+    else if (WATCH.test(url)) podDeleteHolds.delete(socket);
+
+    if (!WAIT_PATH.test(url)) pendingResponses.add(response);
+    response.once("close", () => {
+      pendingResponses.delete(response);
+      onChange();
+    });
+    if (!BACKGROUND_PATH.test(url)) noteRequest();
+  };
+
+  /** Forgets the responses that have begun, and the holds that have expired or whose client has disconnected. */
+  const dropFinished = (): void => {
+    for (const response of pendingResponses) {
+      if (response.headersSent) pendingResponses.delete(response);
+    }
+    for (const [socket, until] of podDeleteHolds) {
+      if (socket.destroyed || until < performance.now()) podDeleteHolds.delete(socket);
+    }
+  };
+
   return {
     observeStream,
     get hasPendingRequests() {
-      for (const response of pendingResponses) if (response.headersSent) pendingResponses.delete(response);
-      for (const [socket, until] of podDeleteHolds)
-        if (socket.destroyed || until < performance.now()) podDeleteHolds.delete(socket);
+      dropFinished();
       return !isReady() || pendingResponses.size + containerStreams.size + podDeleteHolds.size > 0;
     },
     get hasConnections() {
@@ -81,18 +104,8 @@ export function createClientTracker(onChange: () => void): ClientTracker {
         connections++;
         socket.once("close", () => connections--);
       });
-      // prepend the listener, because the server's handler may respond synchronously
-      server.prependListener("request", ({ method, url = "", socket }: IncomingMessage, response: ServerResponse) => {
-        if (method === "DELETE" && NAMED_POD.test(url))
-          podDeleteHolds.set(socket, performance.now() + POD_DELETE_HOLD_MS);
-        else if (WATCH.test(url)) podDeleteHolds.delete(socket);
-        if (!WAIT_PATH.test(url)) pendingResponses.add(response);
-        response.once("close", () => {
-          pendingResponses.delete(response);
-          onChange();
-        });
-        if (!BACKGROUND_PATH.test(url)) noteRequest();
-      });
+      // Prepend the listener, because the server's handler may respond synchronously.
+      server.prependListener("request", observeRequest);
       server.prependListener("upgrade", ({ url = "" }: IncomingMessage, socket: Socket) => {
         noteRequest();
         if (STREAMING_PATH.test(url)) observeStream(socket);

@@ -60,15 +60,17 @@ export class Regex {
       throw error instanceof RegexError ? new RegexError(`bad regex '${source}': ${error.message}`) : error;
     }
     if (expandedSize(this.node) > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
+
     this.groups = parser.groups;
     this.hasBackReference = hasBackReference(this.node);
     this.isAmbiguous = !this.hasBackReference && isAmbiguous(this.node);
     const isAnchored = !this.hasBackReference && startsWithDotStar(this.node);
     this.maxFastLength = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS);
-    this.expression = new RegExp(
-      toJavaScriptSource(this.node),
-      `${isAnchored ? "y" : "g"}${this.hasBackReference && syntax.ignoreCase ? "i" : ""}`,
-    );
+
+    // The sticky flag `y` tries only one start position.
+    const searchFlag = isAnchored ? "y" : "g";
+    const caseFlag = this.hasBackReference && syntax.ignoreCase ? "i" : "";
+    this.expression = new RegExp(toJavaScriptSource(this.node), searchFlag + caseFlag);
   }
 
   test(text: string): boolean {
@@ -79,18 +81,20 @@ export class Regex {
 
   /** Finds the leftmost-longest match at or after `from`. `^` still matches only at the start of the string. */
   find(text: string, from = 0): RegexMatch | undefined {
-    if (this.isAmbiguous || this.needsLinearMatcher(text)) {
-      const offsets = this.linearMatcher().find(text, from);
-      if (!offsets) return undefined;
-      // `offsets` has a start and an end for each group. The end is negative if the group did not participate.
-      const groups = Array.from({ length: this.groups + 1 }, (_, i) =>
-        offsets[2 * i + 1] < 0 ? undefined : text.slice(offsets[2 * i], offsets[2 * i + 1]),
-      );
-      return { start: offsets[0], end: offsets[1], groups };
-    }
+    if (this.isAmbiguous || this.needsLinearMatcher(text)) return this.findWithLinearMatcher(text, from);
     this.expression.lastIndex = from;
     const match = this.expression.exec(text);
     return match ? { start: match.index, end: match.index + match[0].length, groups: match } : undefined;
+  }
+
+  private findWithLinearMatcher(text: string, from: number): RegexMatch | undefined {
+    const offsets = this.linearMatcher().find(text, from);
+    if (!offsets) return undefined;
+    // `offsets` has a start and an end for each group. The end is negative if the group did not participate.
+    const groups = Array.from({ length: this.groups + 1 }, (_, i) =>
+      offsets[2 * i + 1] < 0 ? undefined : text.slice(offsets[2 * i], offsets[2 * i + 1]),
+    );
+    return { start: offsets[0], end: offsets[1], groups };
   }
 
   /**

@@ -28,6 +28,7 @@ export interface ProvisionRequest {
 
 /** The properties of a new volume that the driver determines. */
 export interface Provisioned {
+  /** The volume source for the PersistentVolume's spec, such as `csi` or `hostPath`. */
   readonly source: Partial<PersistentVolumeSpec>;
   /** The size after the driver's rounding. */
   readonly capacity: string;

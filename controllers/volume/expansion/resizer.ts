@@ -86,6 +86,7 @@ export class Resizer {
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   /** The keys of claims whose last error was final, meaning that the driver is no longer working on the request. */
   private readonly claimsWithFinalError = new Set<string>();
+  /** Delays the retries of requests that the driver rejected as infeasible. */
   private readonly infeasibleDelays: SlowSet;
   /** The keys of claims that the driver refused to expand while a pod uses them. */
   private readonly offlineOnlyClaims = new Set<string>();
@@ -114,9 +115,11 @@ export class Resizer {
     const volume = claim?.spec.volumeName ? this.informers.volumes.get("", claim.spec.volumeName) : undefined;
     const driver = claim && volume && resizerOf(this.drivers, claim, volume);
     if (!claim || !volume || !driver || !canExpand(driver)) return undefined;
-    if (clearPreResizeCapacity(volume, claim))
-      await this.writer.volume(volume, (current) => clearPreResizeCapacity(current, claim));
+
+    const hasObsoleteAnnotation = clearPreResizeCapacity(volume, claim) !== undefined;
+    if (hasObsoleteAnnotation) await this.writer.volume(volume, (current) => clearPreResizeCapacity(current, claim));
     if (!wantsExpansion(claim, volume)) return undefined;
+
     const delayMs = this.infeasibleDelays.remainingMs(key);
     if (resizeState(claim) === "ControllerResizeInfeasible") this.infeasibleDelays.begin(key);
     const plan = planResize(claim, volume, {
@@ -125,32 +128,37 @@ export class Resizer {
     });
     if (plan.do === "nothing") return undefined;
     if (plan.do === "wait") return { requeueAfterMs: delayMs };
-    const failed = await this.resize(key, claim, volume, driver, plan);
-    if (failed) return { requeueAfterMs: this.backoff.next(key) };
+
+    const outcome = await this.resize(key, claim, volume, driver, plan);
+    if (outcome === "failed") return { requeueAfterMs: this.backoff.next(key) };
     this.backoff.forget(key);
     return undefined;
   }
 
   private currentTimestamp = (): string => timestamp(this.ctx.clock.now());
 
-  /** Resizes the claim's volume. Returns true if the resize failed. */
+  /** Asks the driver to expand the claim's volume, and records the result in the volume, the claim and an Event. */
   private async resize(
     key: string,
     originalClaim: PersistentVolumeClaim,
     volume: PersistentVolume,
     driver: Expander,
     plan: ResizePlan & { do: "resize" },
-  ): Promise<boolean> {
+  ): Promise<"succeeded" | "failed"> {
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
     const claim = await this.writer.updateClaimStatus(originalClaim, (current) =>
       markResizeStarted(current, plan, this.currentTimestamp()),
     );
+    const recordEvent = (type: "Normal" | "Warning", reason: string, message: string): void =>
+      events.event(asClaim(claim), type, reason, message);
+
     if (this.offlineOnlyClaims.has(key) && this.isInUse(key)) {
       const text = `Unable to expand ${key} because CSI driver ${driver.name} only supports offline expansion and volume is currently in-use`;
-      events.event(asClaim(claim), "Warning", "VolumeResizeFailed", text);
-      return true;
+      recordEvent("Warning", "VolumeResizeFailed", text);
+      return "failed";
     }
-    events.event(asClaim(claim), "Normal", "Resizing", `External resizer is resizing volume ${volume.metadata.name}`);
+
+    recordEvent("Normal", "Resizing", `External resizer is resizing volume ${volume.metadata.name}`);
     this.offlineOnlyClaims.delete(key);
     let expanded: Expanded;
     try {
@@ -159,28 +167,24 @@ export class Resizer {
     } catch (error) {
       await this.recordFailure(key, claim, error);
       const text = `resize volume "${volume.metadata.name}" by resizer "${driver.name}" failed: ${errorMessage(error)}`;
-      events.event(asClaim(claim), "Warning", "VolumeResizeFailed", text);
-      return true;
+      recordEvent("Warning", "VolumeResizeFailed", text);
+      return "failed";
     }
     this.claimsWithFinalError.delete(key);
     this.infeasibleDelays.end(key);
+
     // Write the volume first. After a crash at this point, the resizer only repeats an idempotent driver call.
     await this.writer.volume(volume, (current) =>
       expandedVolume(current, expanded.capacity, claimCapacity(originalClaim), expanded.nodeExpansion),
     );
     if (expanded.nodeExpansion) {
       await this.writer.updateClaimStatus(claim, (current) => markNodeResizePending(current, this.currentTimestamp()));
-      events.event(
-        asClaim(claim),
-        "Normal",
-        "FileSystemResizeRequired",
-        "Require file system resize of volume on node",
-      );
+      recordEvent("Normal", "FileSystemResizeRequired", "Require file system resize of volume on node");
     } else {
       await this.writer.updateClaimStatus(claim, (current) => markControllerResizeDone(current, expanded.capacity));
-      events.event(asClaim(claim), "Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
+      recordEvent("Normal", "VolumeResizeSuccessful", "Resize volume succeeded");
     }
-    return false;
+    return "succeeded";
   }
 
   private async recordFailure(key: string, claim: PersistentVolumeClaim, error: unknown): Promise<void> {

@@ -21,6 +21,7 @@ type ModifyPlan =
   | { readonly do: "wait" }
   /** The claim no longer requests a modification. */
   | { readonly do: "roll-back" }
+  /** Start to modify the volume. `target` is the name of the VolumeAttributesClass. */
   | { readonly do: "begin"; readonly target: string }
   /** Continue the modification in progress before considering a newer request. */
   | { readonly do: "go-on"; readonly target: string };
@@ -41,6 +42,7 @@ export function planModify(claim: PersistentVolumeClaim, retryState: ModifyRetry
   if (claim.status?.phase !== "Bound") return { do: "nothing" };
   if (isSameClassRequested(claim) && retryState.isRetryDelayed) return { do: "wait" };
   if (!needsModification(claim)) return { do: "nothing" };
+
   const requestedClass = wantedClass(claim);
   const status = claim.status.modifyVolumeStatus;
   const inProgress = status?.status === "InProgress";
@@ -56,31 +58,29 @@ const isModifying = (condition: PersistentVolumeClaimCondition): boolean => cond
 const isModifyCondition = (condition: PersistentVolumeClaimCondition): boolean =>
   isModifying(condition) || condition.type === "ModifyVolumeError";
 
-/**
- * Merges conditions by type. The transition time changes only if the status or reason does. Source: MergePVCConditions.
- */
+/** Sets a condition's transition time, which changes only if the status or reason does. */
+function withTransitionTime(
+  condition: PersistentVolumeClaimCondition,
+  before?: PersistentVolumeClaimCondition,
+): PersistentVolumeClaimCondition {
+  const isUnchanged =
+    before && (before.reason ?? "") === (condition.reason ?? "") && before.status === condition.status;
+  return { ...condition, lastTransitionTime: isUnchanged ? before.lastTransitionTime : condition.lastProbeTime };
+}
+
+/** Merges conditions by type. Source: MergePVCConditions. */
 function mergeConditions(
   old: readonly PersistentVolumeClaimCondition[] = [],
   updates: readonly PersistentVolumeClaimCondition[],
 ): PersistentVolumeClaimCondition[] {
-  const withTransitionTime = (
-    condition: PersistentVolumeClaimCondition,
-    before?: PersistentVolumeClaimCondition,
-  ): PersistentVolumeClaimCondition => {
-    const isUnchanged =
-      before && (before.reason ?? "") === (condition.reason ?? "") && before.status === condition.status;
-    return { ...condition, lastTransitionTime: isUnchanged ? before.lastTransitionTime : condition.lastProbeTime };
-  };
   const updatedExisting = old.map((before) => {
     const condition = updates.find((candidate) => candidate.type === before.type);
     return condition ? withTransitionTime(condition, before) : before;
   });
-  return [
-    ...updatedExisting,
-    ...updates
-      .filter((condition) => !old.some((before) => before.type === condition.type))
-      .map((condition) => withTransitionTime(condition)),
-  ];
+  const added = updates
+    .filter((condition) => !old.some((before) => before.type === condition.type))
+    .map((condition) => withTransitionTime(condition));
+  return [...updatedExisting, ...added];
 }
 
 const modifyingCondition = (time: string, message: string): PersistentVolumeClaimCondition => ({

@@ -47,10 +47,18 @@ interface ModifierInformers {
   readonly attributesClasses: Informer<AttributesClass>;
 }
 
+/** A volume to modify, its driver, and the VolumeAttributesClass to apply. */
+interface VolumeModification {
+  readonly volume: PersistentVolume;
+  readonly driver: Modifier;
+  readonly attributes: AttributesClass;
+}
+
 export class VolumeModifier {
   private readonly writer: VolumeWriter;
   private readonly backoff = exponentialBackoff(RETRY_START_MS, RETRY_MAX_MS);
   #uncertain: Set<string> | undefined;
+  /** Delays the retries of requests that the driver rejected as infeasible. */
   private readonly infeasibleDelays: SlowSet;
 
   constructor(
@@ -70,7 +78,8 @@ export class VolumeModifier {
     this.#uncertain ??= new Set(
       this.informers.claims
         .list()
-        .flatMap((claim) => (claim.status?.modifyVolumeStatus?.status === "InProgress" ? [keyOf(claim)] : [])),
+        .filter((claim) => claim.status?.modifyVolumeStatus?.status === "InProgress")
+        .map((claim) => keyOf(claim)),
     );
     return this.#uncertain;
   }
@@ -88,54 +97,48 @@ export class VolumeModifier {
     const volume = claim?.spec.volumeName ? this.informers.volumes.get("", claim.spec.volumeName) : undefined;
     const driver = this.findDriver(volume?.spec.csi?.driver);
     if (!claim || !volume || !canModify(driver)) return undefined;
+
     if (!isSameClassRequested(claim)) this.infeasibleDelays.end(key);
     const delayMs = this.infeasibleDelays.remainingMs(key);
     const plan = planModify(claim, { uncertain: this.uncertain.has(key), isRetryDelayed: delayMs > 0 });
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
-    switch (plan.do) {
-      case "nothing":
-        return undefined;
-      case "wait":
-        return { requeueAfterMs: delayMs };
-      case "roll-back":
-        events.event(asClaim(claim), "Normal", "VolumeModifyCanceled", "Cancelled modify.");
-        await this.writer.updateClaimStatus(claim, withoutModifyingCondition);
-        return undefined;
-      case "begin":
-      case "go-on": {
-        const attributes = this.informers.attributesClasses.get("", plan.target);
-        if (!attributes) {
-          events.event(asClaim(claim), "Warning", "VolumeModifyFailed", `VAC "${plan.target}" does not exist.`);
-          if (plan.do === "go-on") return { requeueAfterMs: this.backoff.next(key) };
-          await this.writer.updateClaimStatus(claim, withModifyPending);
-          return undefined;
-        }
-        let latestClaim = claim;
-        if (plan.do === "begin") {
-          latestClaim = await this.writer.updateClaimStatus(claim, (current) =>
-            withModifyInProgress(current, plan.target, this.currentTimestamp()),
-          );
-          events.event(
-            asClaim(latestClaim),
-            "Normal",
-            "VolumeModify",
-            `external resizer is modifying volume ${name} with vac ${plan.target}`,
-          );
-        }
-        return this.modify(key, latestClaim, { volume, driver, attributes }, events);
-      }
+    if (plan.do === "nothing") return undefined;
+    if (plan.do === "wait") return { requeueAfterMs: delayMs };
+    if (plan.do === "roll-back") {
+      events.event(asClaim(claim), "Normal", "VolumeModifyCanceled", "Cancelled modify.");
+      await this.writer.updateClaimStatus(claim, withoutModifyingCondition);
+      return undefined;
     }
+
+    // The plan either begins a modification, or continues the one in progress ("go-on").
+    const attributes = this.informers.attributesClasses.get("", plan.target);
+    if (!attributes) {
+      events.event(asClaim(claim), "Warning", "VolumeModifyFailed", `VAC "${plan.target}" does not exist.`);
+      if (plan.do === "go-on") return { requeueAfterMs: this.backoff.next(key) };
+      await this.writer.updateClaimStatus(claim, withModifyPending);
+      return undefined;
+    }
+
+    let latestClaim = claim;
+    if (plan.do === "begin") {
+      latestClaim = await this.writer.updateClaimStatus(claim, (current) =>
+        withModifyInProgress(current, plan.target, this.currentTimestamp()),
+      );
+      events.event(
+        asClaim(latestClaim),
+        "Normal",
+        "VolumeModify",
+        `external resizer is modifying volume ${name} with vac ${plan.target}`,
+      );
+    }
+    return this.modify(key, latestClaim, { volume, driver, attributes }, events);
   }
 
   /** Calls the driver, and records the result on the volume and the claim. A driver error is retried with backoff. */
   private async modify(
     key: string,
     claim: PersistentVolumeClaim,
-    {
-      volume,
-      driver,
-      attributes,
-    }: { readonly volume: PersistentVolume; readonly driver: Modifier; readonly attributes: AttributesClass },
+    { volume, driver, attributes }: VolumeModification,
     events: EventRecorder,
   ): Promise<ReconcileResult> {
     const target = attributes.metadata.name ?? "";
@@ -158,6 +161,7 @@ export class VolumeModifier {
       );
       return { requeueAfterMs: this.backoff.next(key) };
     }
+
     this.forget(key);
     // Update the volume first, so that the claim never reports a class that its volume does not have yet.
     await this.writer.volume(volume, (current) => ({

@@ -23,6 +23,7 @@ import { createWriter, type VolumeWriter } from "../write.js";
 import { type ProtectionAction, planClaimProtection, planVolumeProtection, podHoldsClaim } from "./plan.js";
 import { planUnusedCondition } from "./unused.js";
 
+/** Returns the changed object, or undefined if no write is needed. */
 function applyFinalizerAction<T extends KubeMeta>(
   object: T,
   action: ProtectionAction,
@@ -33,6 +34,7 @@ function applyFinalizerAction<T extends KubeMeta>(
 }
 
 export class Protection {
+  /** These explain why a deletion is blocked. Calling `record` with only a key clears the object's explanation. */
   private readonly claimNotes: DecisionNotes;
   private readonly volumeNotes: DecisionNotes;
   private readonly claimClient: Client;
@@ -65,14 +67,13 @@ export class Protection {
       if (claim) await this.syncUnusedCondition(claim, users);
       return;
     }
+
     this.claimNotes.record(key);
     // Plan again inside the commit, where the informers are up to date, so that no new pod is missed.
-    const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
-      applyFinalizerAction(
-        current,
-        planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key)),
-        CLAIM_PROTECTION,
-      );
+    const decide = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined => {
+      const action = planClaimProtection(current, this.pods.byIndex(PODS_BY_CLAIM, key));
+      return applyFinalizerAction(current, action, CLAIM_PROTECTION);
+    };
     // Removing the last finalizer deletes the object, so NotFound is expected.
     await this.claimWriter.claim(claim, decide).catch(ignoreErrors(isNotFound));
   }
@@ -80,7 +81,8 @@ export class Protection {
   private async syncUnusedCondition(claim: PersistentVolumeClaim, pods: readonly Pod[]): Promise<void> {
     const withUnusedCondition = (current: PersistentVolumeClaim): PersistentVolumeClaim | undefined =>
       planUnusedCondition(current, pods, this.ctx.release.features, this.ctx.clock.now());
-    if (!withUnusedCondition(claim)) return;
+    const needsUpdate = withUnusedCondition(claim) !== undefined;
+    if (!needsUpdate) return;
     const { namespace = "", name = "" } = claim.metadata;
     await this.claimClient
       .resource(CLAIMS)
@@ -95,6 +97,7 @@ export class Protection {
       this.volumeNotes.record(name, isDeletionBlocked ? [explainProtectedVolume(volume)] : undefined);
       return;
     }
+
     this.volumeNotes.record(name);
     await this.volumeWriter
       .volume(volume, (current) => applyFinalizerAction(current, planVolumeProtection(current), VOLUME_PROTECTION))

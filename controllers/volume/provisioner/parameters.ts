@@ -58,13 +58,14 @@ export interface SidecarParameters {
  * verifyAndGetSecretNameAndNamespaceTemplate.
  */
 function findTemplates(use: SecretUse, parameters: Parameters): SecretName | undefined {
-  const valuesOf = (part: string): string[] =>
-    [
-      `${PREFIX}${SECRET_USES[use]}secret-${part.toLowerCase()}`,
-      ...(USES_WITH_DEPRECATED_NAMES.includes(use) ? [`csi${use}Secret${part}`] : []),
-    ].flatMap((key) => parameters[key] ?? []);
+  const valuesOf = (part: "Name" | "Namespace"): string[] => {
+    const keys = [`${PREFIX}${SECRET_USES[use]}secret-${part.toLowerCase()}`];
+    if (USES_WITH_DEPRECATED_NAMES.includes(use)) keys.push(`csi${use}Secret${part}`);
+    return keys.flatMap((key) => parameters[key] ?? []);
+  };
   const names = valuesOf("Name");
   const namespaces = valuesOf("Namespace");
+
   const invalid = (reason: string): Error =>
     new Error(`failed to get ${use === "Default" ? "default " : ""}name and namespace template from params: ${reason}`);
   if (names.length > 1 || namespaces.length > 1)
@@ -96,6 +97,7 @@ function resolveTemplate(template: string, tokens: ReadonlyMap<string, string>, 
     throw new Error(
       `error resolving value ${quote(template)}: invalid tokens: [${[...missing].sort().map(quote).join(" ")}]`,
     );
+
   const nameErrors = kind === "secret" ? isDNS1123Subdomain(resolved) : isDNS1123Label(resolved);
   if (nameErrors.length === 0) return resolved;
   const subject = resolved === template ? quote(template) : `${quote(template)} resolved to ${quote(resolved)} which`;
@@ -110,8 +112,9 @@ function findSecret(
 ): SecretName | undefined {
   const templates = findTemplates(use, parameters) ?? findTemplates("Default", parameters);
   if (!templates) return undefined;
-  // The namespace template cannot use the claim's name or annotations, or the claim's author could choose the Secret's
-  // namespace.
+
+  // The namespace template cannot use the claim's name or annotations. Otherwise, the claim's author could choose the
+  // Secret's namespace.
   const trustedTokens = new Map(Object.entries({ "pv.name": volumeName, "pvc.namespace": namespace }));
   const allTokens = new Map(trustedTokens).set("pvc.name", name);
   for (const [key, value] of Object.entries(annotations)) allTokens.set(`pvc.annotations['${key}']`, value);
@@ -132,6 +135,7 @@ export function readSidecarParameters(
     .filter(([key]) => key.toLowerCase() === "fstype" || key === FS_TYPE)
     .map(([, value]) => value);
   if (fsTypes.length > 1) throw new Error(`fstype specified in parameters with both "fstype" and "${FS_TYPE}" keys`);
+
   const secretFor = (use: SecretUse): SecretName | undefined => findSecret(use, parameters, volumeName, claim);
   const provisionerSecret = secretFor("Provisioner");
   const secretRefs = {
@@ -142,11 +146,13 @@ export function readSidecarParameters(
     nodeExpandSecretRef: secretFor("NodeExpand"),
   };
   const modifySecret = secretFor("ControllerModify");
-  const unknownEntry = entries.find(([key]) => key.startsWith(PREFIX) && !KNOWN_PARAMETERS.has(key));
-  if (unknownEntry)
+
+  const unknownKey = Object.keys(parameters).find((key) => key.startsWith(PREFIX) && !KNOWN_PARAMETERS.has(key));
+  if (unknownKey)
     throw new Error(
-      `failed to strip CSI Parameters of prefixed keys: found unknown parameter key "${unknownEntry[0]}" with reserved namespace ${PREFIX}`,
+      `failed to strip CSI Parameters of prefixed keys: found unknown parameter key "${unknownKey}" with reserved namespace ${PREFIX}`,
     );
+
   return {
     forDriver: Object.fromEntries(entries.filter(([key]) => !key.startsWith(PREFIX))),
     fsType: fsTypes[0] || undefined,

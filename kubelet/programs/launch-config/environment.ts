@@ -13,7 +13,7 @@ import { type ContainerStart, snapshotLookup } from "./start.js";
 const decodeBase64 = (value: string): string => Buffer.from(value, "base64").toString();
 
 /** Returns the values of a ConfigMap or Secret as strings, excluding `binaryData`. */
-const readStringData = (find: Lookup, kind: ConfigKind, name: string | undefined): [string, string][] =>
+const readStringData = (find: Lookup, kind: ConfigKind, name: string | undefined): [key: string, value: string][] =>
   Object.entries<string>(find(kind, name ?? "")?.data ?? {}).map(([key, value]) => [
     key,
     kind === "Secret" ? decodeBase64(value) : value,
@@ -25,22 +25,25 @@ const readStringData = (find: Lookup, kind: ConfigKind, name: string | undefined
  */
 function defaultLimits({ spec }: Pod, node: Node | undefined): ResourceList {
   const allocatable: ResourceList = node?.status?.allocatable ?? {};
-  const limits = ["cpu", "memory"].flatMap((name) => {
-    const limit = amountOf(spec.resources?.limits, name);
-    return limit === undefined || isZeroQuantity(limit) || !(name in allocatable) ? [] : [[name, limit]];
-  });
-  return { ...allocatable, ...Object.fromEntries(limits) };
+  const limits = { ...allocatable };
+  for (const name of ["cpu", "memory"]) {
+    const podLimit = amountOf(spec.resources?.limits, name);
+    if (podLimit !== undefined && !isZeroQuantity(podLimit) && name in allocatable) limits[name] = podLimit;
+  }
+  return limits;
 }
 
 function resourceValue({ podEnv, container }: ContainerStart, ref: ResourceFieldSelector): string | undefined {
   const pod = podEnv.pod();
   const defaults = defaultLimits(pod, podEnv.node());
   if (!ref.containerName || ref.containerName === container.name) return resourceField(ref, container, defaults);
+
   const isReferenced = ({ name }: { name: string }): boolean => name === ref.containerName;
-  const main = pod.spec.containers.find(isReferenced);
+  const regularContainer = pod.spec.containers.find(isReferenced);
+  if (regularContainer) return resourceField(ref, regularContainer, defaults);
   // Upstream applies no defaults to an init container that another container refers to.
-  const other = main ?? pod.spec.initContainers?.find(isReferenced);
-  return other && resourceField(ref, other, main ? defaults : undefined);
+  const initContainer = pod.spec.initContainers?.find(isReferenced);
+  return initContainer && resourceField(ref, initContainer, undefined);
 }
 
 /** Resolves a variable's `valueFrom`. Returns undefined if an optional source is missing. */
@@ -52,15 +55,20 @@ function valueFrom(
   if (fieldRef) return podField(start.metadata ?? pod.metadata, pod, fieldRef.fieldPath);
   if (resourceFieldRef) return resourceValue(start, resourceFieldRef);
   if (fileKeyRef) return start.fileValues?.get(fileKeyRef)?.text || undefined;
+
   const ref = configMapKeyRef ?? secretKeyRef;
-  const entries = ref && readStringData(snapshotLookup(start), configMapKeyRef ? "ConfigMap" : "Secret", ref.name);
-  return entries?.find(([key]) => key === ref?.key)?.[1];
+  if (!ref) return undefined;
+  const entries = readStringData(snapshotLookup(start), configMapKeyRef ? "ConfigMap" : "Secret", ref.name);
+  const [, value] = entries.find(([key]) => key === ref.key) ?? [];
+  return value;
 }
 
+/** Builds a container's variables. `env` overrides `envFrom`, and both override the variables for Services. */
 export function buildEnvironment(start: ContainerStart): ReadonlyMap<string, string> {
   const { metadata, spec } = start.podEnv.pod();
   const { env = [], envFrom = [] } = start.container;
   const serviceEnv = serviceVariables(start.services, metadata.namespace, spec.enableServiceLinks !== false);
+
   const containerEnv = new Map<string, string>();
   for (const { prefix = "", configMapRef, secretRef } of envFrom) {
     const entries = readStringData(
@@ -70,6 +78,7 @@ export function buildEnvironment(start: ContainerStart): ReadonlyMap<string, str
     );
     for (const [key, value] of entries) containerEnv.set(`${prefix}${key}`, value);
   }
+
   for (const { name, value, valueFrom: source } of env) {
     let text: string | undefined;
     if (value) text = expand(value, (other) => containerEnv.get(other) ?? serviceEnv.get(other));
@@ -77,5 +86,9 @@ export function buildEnvironment(start: ContainerStart): ReadonlyMap<string, str
     else text = "";
     if (text !== undefined) containerEnv.set(name, text);
   }
-  return new Map([...containerEnv, ...[...serviceEnv].filter(([name]) => !containerEnv.has(name))]);
+
+  for (const [name, value] of serviceEnv) {
+    if (!containerEnv.has(name)) containerEnv.set(name, value);
+  }
+  return containerEnv;
 }

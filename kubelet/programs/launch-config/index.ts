@@ -77,8 +77,9 @@ function resolvePidNamespace(
   { id = "", role, spec: container }: ContainerRuntime,
 ): LaunchConfig["processes"] {
   if (spec.shareProcessNamespace) return { name: metadata.uid ?? "", isPod: true };
-  const target = role === "ephemeral" ? container.targetContainerName : undefined;
-  return { name: status?.containerStatuses?.find(({ name }) => name === target)?.containerID ?? id, isPod: false };
+  const targetName = role === "ephemeral" ? container.targetContainerName : undefined;
+  const target = status?.containerStatuses?.find(({ name }) => name === targetName);
+  return { name: target?.containerID ?? id, isPod: false };
 }
 
 /**

@@ -11,6 +11,7 @@ import type { PodEnvironment } from "../types.js";
 import { normalizePath } from "./folders.js";
 import { buildVolumeFiles } from "./payload.js";
 
+/** The name of the volume plugin for each volume source, as it appears in paths on the node. */
 const PLUGINS = {
   configMap: "configmap",
   secret: "secret",
@@ -36,11 +37,12 @@ function mountSourceKind(
   if (hostPath || subPathExpr) return undefined;
   if (subPath === "") return "directory";
   if (emptyDir || !pluginOf(volume)) return undefined;
-  // Only the paths of the files matter here.
+  // Only the paths of the files matter here, so certificates can be empty, and dependencies need not be tracked.
   const sources = { podEnv, pem: () => "", find: podEnv.object.bind(podEnv), metadata: () => podEnv.pod().metadata };
   const files = buildVolumeFiles(volume, sources, (get) => get());
+  if (!files) return undefined;
   // If the subPath does not exist in the volume, the kubelet creates it as a directory.
-  return files && (files.some(({ path }) => path === subPath) ? "file" : "directory");
+  return files.some(({ path }) => path === subPath) ? "file" : "directory";
 }
 
 /** The path of a mount's source on the node. Sources: kubelet_getters.go, pkg/volume/util/subpath. */
@@ -57,7 +59,8 @@ function mountSourcePath(
   if (volume.hostPath) return volume.hostPath.path ?? "";
   const plugin = pluginOf(volume);
   if (plugin) return `${folder}/volumes/kubernetes.io~${plugin}/${volume.name}`;
-  return `${folder}/volumes/kubernetes.io~csi/${podEnv.volumeOf(claimOf(podEnv.pod(), volume) ?? "")?.metadata.name ?? volume.name}/mount`;
+  const persistentVolume = podEnv.volumeOf(claimOf(podEnv.pod(), volume) ?? "");
+  return `${folder}/volumes/kubernetes.io~csi/${persistentVolume?.metadata.name ?? volume.name}/mount`;
 }
 
 /** runc's error for a mount point that it cannot create. */
@@ -93,9 +96,12 @@ export function validateMountpoints(
     if (mount.mountPath === TOKEN_MOUNT) continue;
     const path = normalizePath(mount.mountPath ?? "");
     const kindInImage = kindAt(canonicalImage(container.image ?? ""), path);
-    const volume = kindInImage && pod.spec.volumes?.find(({ name }) => name === mount.name);
-    const kind = volume && mountSourceKind(volume, mount, podEnv);
-    if (!kind || kind === kindInImage) continue;
+    if (!kindInImage) continue;
+    const volume = pod.spec.volumes?.find(({ name }) => name === mount.name);
+    if (!volume) continue;
+    const sourceKind = mountSourceKind(volume, mount, podEnv);
+    if (!sourceKind || sourceKind === kindInImage) continue;
+
     const source = mountSourcePath(pod, container, index, volume, podEnv);
     return createErrorMessage(
       `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,

@@ -44,10 +44,11 @@ export function validateSubPath(
   env: ReadonlyMap<string, string>,
 ): string | undefined {
   const path = resolveSubPath(mount, env);
-  const volume = path === "" ? undefined : start.podEnv.pod().spec.volumes?.find(({ name }) => name === mount.name);
-  const isFixed = true;
-  const source = volume && resolveVolumeSource(start, volume, isFixed);
-  if (source?.kind !== "folder" || start.podEnv.folders.contains(source.folder, path)) return undefined;
+  if (path === "") return undefined;
+  const volume = start.podEnv.pod().spec.volumes?.find(({ name }) => name === mount.name);
+  if (!volume) return undefined;
+  const source = resolveVolumeSource(start, volume, { receivesUpdates: false });
+  if (source.kind !== "folder" || start.podEnv.folders.contains(source.folder, path)) return undefined;
   return `failed to prepare subPath for volumeMount ${quote(mount.name)} of container ${quote(start.container.name)}`;
 }
 
@@ -66,13 +67,13 @@ function managedFiles(start: ContainerStart, hostname: PodHostname): Mount[] {
 }
 
 /**
- * The directories that hold a simulated node's executables, as [directory on the node, source image, path in that
- * image]. Busybox supplies programs that Debian's image lacks, such as `ps`.
+ * The directories that hold a simulated node's executables. Each shows the `subPath` of an image. Busybox supplies
+ * programs that Debian's image lacks, such as `ps`.
  */
 const NODE_EXECUTABLE_FOLDERS = [
-  ["bin", "debian", "usr/bin"],
-  ["usr/bin", "debian", "usr/bin"],
-  ["sbin", "busybox", "bin"],
+  { folder: "bin", image: "debian", subPath: "usr/bin" },
+  { folder: "usr/bin", image: "debian", subPath: "usr/bin" },
+  { folder: "sbin", image: "busybox", subPath: "bin" },
 ];
 
 /**
@@ -80,13 +81,40 @@ const NODE_EXECUTABLE_FOLDERS = [
  * root needs them, for example for `chroot /host`.
  */
 const nodeExecutableMounts = (mountPath: string): Mount[] =>
-  NODE_EXECUTABLE_FOLDERS.map(([folder, image, subPath]) => ({
+  NODE_EXECUTABLE_FOLDERS.map(({ folder, image, subPath }) => ({
     path: normalizePath(`${mountPath}/${folder}`),
     source: { kind: "image", image: `docker.io/library/${image}:latest` },
     subPath,
     readOnly: true,
   }));
 
+/**
+ * Resolves one entry of `volumeMounts`. A mount of the node's root is followed by mounts for the node's executables.
+ */
+function resolveVolumeMount(
+  start: ContainerStart,
+  mount: VolumeMount,
+  volume: Volume,
+  env: ReadonlyMap<string, string>,
+): Mount[] {
+  const subPath = resolveSubPath(mount, env);
+  const readOnly = mount.readOnly || isReadOnly(volume);
+  // A subPath mount does not receive updates of its ConfigMap or Secret.
+  const source = resolveVolumeSource(start, volume, { receivesUpdates: subPath === "" });
+  const path = normalizePath(mount.mountPath);
+  const { mountPropagation: propagation = "None" } = mount;
+  const settings = {
+    ...(readOnly ? { readOnly } : {}),
+    ...(subPath === "" ? {} : { subPath }),
+    ...(propagation === "None" ? {} : { propagation }),
+  };
+  const resolved = { path, source, ...settings } as Mount;
+
+  const isNodeRoot = volume.hostPath !== undefined && subPath === "" && normalizePath(volume.hostPath.path) === "/";
+  return isNodeRoot ? [resolved, ...nodeExecutableMounts(path)] : [resolved];
+}
+
+/** Builds the mounts for a container's volumes, and for the generated files in /etc that no volume replaces. */
 export function buildMounts(
   start: ContainerStart,
   env: ReadonlyMap<string, string>,
@@ -97,21 +125,7 @@ export function buildMounts(
   );
   const mounts = (start.container.volumeMounts ?? []).flatMap((mount): Mount[] => {
     const volume = volumes.get(mount.name);
-    if (!volume) return [];
-    const subPath = resolveSubPath(mount, env);
-    const readOnly = mount.readOnly || isReadOnly(volume);
-    // A subPath mount does not receive updates of its ConfigMap or Secret.
-    const isFixed = subPath !== "";
-    const source = resolveVolumeSource(start, volume, isFixed);
-    const path = normalizePath(mount.mountPath);
-    const isNodeRoot = volume.hostPath !== undefined && subPath === "" && normalizePath(volume.hostPath.path) === "/";
-    const { mountPropagation: propagation = "None" } = mount;
-    const settings = {
-      ...(readOnly ? { readOnly } : {}),
-      ...(subPath === "" ? {} : { subPath }),
-      ...(propagation === "None" ? {} : { propagation }),
-    };
-    return [{ path, source, ...settings } as Mount, ...(isNodeRoot ? nodeExecutableMounts(path) : [])];
+    return volume ? resolveVolumeMount(start, mount, volume, env) : [];
   });
   const usedPaths = new Set(mounts.map(({ path }) => path));
   return [...mounts, ...managedFiles(start, hostname).filter(({ path }) => !usedPaths.has(path))];

@@ -23,8 +23,11 @@ import type { DependencyReader } from "./live-files.js";
  */
 export interface Sources {
   readonly podEnv: PodEnvironment;
+  /** Finds a ConfigMap or Secret. */
   readonly find: Lookup;
+  /** Returns the pod's metadata. */
   metadata(): ObjectMeta;
+  /** Returns the PEM text of a projected trust bundle or pod certificate. */
   pem(entry: ProjectionEntry): string | undefined;
 }
 
@@ -32,20 +35,20 @@ export interface Sources {
 const DEFAULT_MODE = 0o644;
 const DEFAULT_TOKEN_LIFETIME_SECONDS = 3600;
 
-const decodeContents = (
-  kind: ConfigKind,
-  { data = {}, binaryData = {} }: ConfigObject,
-): Map<string, string | Uint8Array> =>
-  new Map<string, string | Uint8Array>([
-    ...Object.entries<string>(binaryData).map(([key, value]) => [key, Buffer.from(value, "base64")] as const),
-    ...Object.entries<string>(data).map(
-      ([key, value]) => [key, kind === "Secret" ? Buffer.from(value, "base64") : value] as const,
-    ),
-  ]);
+type ContentsByKey = Map<string, string | Uint8Array>;
+
+function decodeContents(kind: ConfigKind, { data = {}, binaryData = {} }: ConfigObject): ContentsByKey {
+  const contents: ContentsByKey = new Map();
+  for (const [key, value] of Object.entries<string>(binaryData)) contents.set(key, Buffer.from(value, "base64"));
+  for (const [key, value] of Object.entries<string>(data)) {
+    contents.set(key, kind === "Secret" ? Buffer.from(value, "base64") : value);
+  }
+  return contents;
+}
 
 /** Builds the files for a ConfigMap or Secret. Returns undefined if a required key is missing. */
 function objectFiles(
-  contents: ReturnType<typeof decodeContents>,
+  contents: ContentsByKey,
   { items = [], optional }: ConfigMapProjection,
   mode: number,
 ): VolumeFile[] | undefined {
@@ -105,6 +108,7 @@ function certificateFiles(
   const file = (path: string | undefined, content: string): VolumeFile[] =>
     path ? [credentialFile(pod, posix.normalize(path), content, mode)] : [];
   if (!podCertificate) return file(clusterTrustBundle?.path, pem);
+  // The PEM text has the private key first, and then the certificate chain.
   const chainStart = pem.indexOf("-----BEGIN CERTIFICATE-----");
   return [
     ...file(podCertificate.credentialBundlePath, pem),
@@ -113,7 +117,10 @@ function certificateFiles(
   ];
 }
 
-/** Builds a volume's files. Returns undefined if a required source is missing. */
+/**
+ * Builds a volume's files. Returns undefined if a required source is missing. Inputs that can change are fetched
+ * through `read`, so that the caller can track them.
+ */
 export function buildVolumeFiles(
   volume: Volume,
   sources: Sources,
@@ -136,6 +143,7 @@ export function buildVolumeFiles(
     const content = read(() => podEnv.token?.(audience || undefined, expirationSeconds));
     return content === undefined ? [] : [credentialFile(podEnv.pod(), path, content, mode)];
   };
+
   const projectSource = (source: VolumeProjection, index = 0): readonly VolumeFile[] | undefined => {
     if (source.configMap) return projectObject("ConfigMap", source.configMap);
     if (source.secret) return projectObject("Secret", source.secret);
@@ -155,6 +163,9 @@ export function buildVolumeFiles(
   };
   const filesBySource = projected ? (projected.sources ?? []).map(projectSource) : [projectSource(onlySource)];
   if (filesBySource.includes(undefined)) return undefined;
+
   // Of two files with the same path, the later source wins.
-  return [...new Map(filesBySource.flatMap((files) => files ?? []).map((file) => [file.path, file])).values()];
+  const allFiles = filesBySource.flatMap((files) => files ?? []);
+  const fileByPath = new Map(allFiles.map((file) => [file.path, file]));
+  return [...fileByPath.values()];
 }

@@ -2,7 +2,7 @@
 
 import type { HostPathVolumeSource, Volume } from "../../../api/kinds/schema/api/core.v1.js";
 import { quantityValue } from "../../../api/machinery/quantity.js";
-import type { PersistentVolume } from "../../../client/api.js";
+import type { PersistentVolume, Pod } from "../../../client/api.js";
 import type { VolumeSource } from "../../../containers/container.js";
 import { canonicalImage } from "../../identity.js";
 import { claimOf } from "../../volume-manager/volumes.js";
@@ -17,7 +17,13 @@ import { type ContainerStart, snapshotLookup } from "./start.js";
 const NEW_FILESYSTEM_MODE = 0o755;
 /** The default mode of a tmpfs. */
 const TMPFS_MODE = 0o1777;
+/** The values of `hostPath.type` that are mounted as a directory. */
 const DIRECTORY_TYPES = new Set(["", "Directory", "DirectoryOrCreate"]);
+
+/** The group that owns a volume's files. It is set if the pod has an fsGroup. */
+interface VolumeGroupOwner {
+  readonly group?: number;
+}
 
 function hostPathSource(
   { podEnv }: ContainerStart,
@@ -40,11 +46,7 @@ function hostPathSource(
 const fileSystemOf = ({ spec }: PersistentVolume): string | undefined =>
   Object.values(spec as Record<string, { fsType?: string } | undefined>).find((source) => source?.fsType)?.fsType;
 
-function claimSource(
-  start: ContainerStart,
-  claim: string,
-  group: { readonly group?: number },
-): VolumeSource | undefined {
+function claimSource(start: ContainerStart, claim: string, group: VolumeGroupOwner): VolumeSource | undefined {
   const { podEnv } = start;
   const volume = podEnv.volumeOf(claim);
   if (!volume) return undefined;
@@ -60,51 +62,48 @@ function claimSource(
   return { kind: "folder", folder, type, size, mode: NEW_FILESYSTEM_MODE, ...group };
 }
 
-/** Resolves a volume to a mount source. If `isFixed` is true, later changes to the volume's sources are not visible. */
-export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFixed: boolean): VolumeSource {
+/** Resolves a configMap, secret, downwardAPI or projected volume. */
+function generatedFilesSource(
+  start: ContainerStart,
+  pod: Pod,
+  volume: Volume,
+  group: VolumeGroupOwner,
+  receivesUpdates: boolean,
+): VolumeSource {
   const { podEnv } = start;
-  const pod = podEnv.pod();
-  const { fsGroup } = pod.spec.securityContext ?? {};
-  const group = fsGroup === undefined ? {} : { group: fsGroup };
-  if (volume.configMap || volume.secret || volume.downwardAPI || volume.projected) {
-    const sourcesAtStart: Sources = {
-      podEnv,
-      find: snapshotLookup(start),
-      pem: ([id]) => start.pems?.get(id),
-      metadata: () => start.metadata ?? podEnv.pod().metadata,
-    };
-    const currentSources: Sources = {
-      podEnv,
-      find: (kind, name) => podEnv.mounted(kind, name),
-      pem: (entry) => podEnv.certificates?.resolve(pod, entry)?.pem,
-      metadata: () => podEnv.pod().metadata,
-    };
-    // `liveFiles` falls back to these files if its builder returns undefined, which it always does for a fixed volume.
-    const buildFilesAtStart = () => buildVolumeFiles(volume, sourcesAtStart, (get) => get());
-    // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
-    // plugin.
-    const medium = volume.configMap ? {} : { isInMemory: true };
-    return {
-      kind: "files",
-      files: liveFiles(
-        (read) => (isFixed ? undefined : buildVolumeFiles(volume, currentSources, read)),
-        buildFilesAtStart,
-      ),
-      ...medium,
-      ...group,
-    };
-  }
-  if (volume.image) return { kind: "image", image: canonicalImage(volume.image.reference ?? "") };
-  if (volume.hostPath) return hostPathSource(start, volume.hostPath);
-  const claim = claimOf(pod, volume);
-  const claimed = claim === undefined ? undefined : claimSource(start, claim, group);
-  if (claimed) return claimed;
+  const sourcesAtStart: Sources = {
+    podEnv,
+    find: snapshotLookup(start),
+    pem: ([id]) => start.pems?.get(id),
+    metadata: () => start.metadata ?? podEnv.pod().metadata,
+  };
+  const currentSources: Sources = {
+    podEnv,
+    find: (kind, name) => podEnv.mounted(kind, name),
+    pem: (entry) => podEnv.certificates?.resolve(pod, entry)?.pem,
+    metadata: () => podEnv.pod().metadata,
+  };
+
+  // `liveFiles` falls back to the files at the container's start whenever its first callback returns undefined.
+  const files = liveFiles(
+    (read) => (receivesUpdates ? buildVolumeFiles(volume, currentSources, read) : undefined),
+    () => buildVolumeFiles(volume, sourcesAtStart, (get) => get()),
+  );
+  // Only ConfigMap volumes are on disk, and the other types use tmpfs. Source: wrappedVolumeSpec in each volume
+  // plugin.
+  const medium = volume.configMap ? {} : { isInMemory: true };
+  return { kind: "files", files, ...medium, ...group };
+}
+
+/** Resolves an emptyDir, or a disk or NFS export that is declared directly in the pod's spec. */
+function inlineSource({ podEnv }: ContainerStart, pod: Pod, volume: Volume, group: VolumeGroupOwner): VolumeSource {
   const folder = emptyDirFolder(podEnv, pod, volume.name);
   // Leave out the `csi` source, so that an inline CSI volume is treated like an emptyDir. It has no volume handle, and
   // is deleted with its pod.
   const { csi: _, ...source } = volume;
   const inlineDisk = podEnv.folders.ofInlineVolume(source, folder);
   if (inlineDisk) return { kind: "folder", folder: inlineDisk.folder, ...(volume.nfs ? {} : group) };
+
   if (volume.emptyDir?.medium !== "Memory") return { kind: "folder", folder, ...group };
   const { emptyDir } = volume;
   return {
@@ -116,4 +115,25 @@ export function resolveVolumeSource(start: ContainerStart, volume: Volume, isFix
     size: () => tmpfsSize(podEnv.pod(), podEnv.node(), emptyDir),
     ...group,
   };
+}
+
+/**
+ * Resolves a volume to a mount source. With `receivesUpdates`, generated files follow later changes to their sources.
+ */
+export function resolveVolumeSource(
+  start: ContainerStart,
+  volume: Volume,
+  { receivesUpdates }: { receivesUpdates: boolean },
+): VolumeSource {
+  const pod = start.podEnv.pod();
+  const { fsGroup } = pod.spec.securityContext ?? {};
+  const group = fsGroup === undefined ? {} : { group: fsGroup };
+
+  if (volume.configMap || volume.secret || volume.downwardAPI || volume.projected)
+    return generatedFilesSource(start, pod, volume, group, receivesUpdates);
+  if (volume.image) return { kind: "image", image: canonicalImage(volume.image.reference ?? "") };
+  if (volume.hostPath) return hostPathSource(start, volume.hostPath);
+  const claim = claimOf(pod, volume);
+  const sourceOfClaim = claim === undefined ? undefined : claimSource(start, claim, group);
+  return sourceOfClaim ?? inlineSource(start, pod, volume, group);
 }

@@ -9,9 +9,13 @@ interface ClassList {
   readonly headings: readonly string[];
 }
 
+/** The `headerIndex` of a list that has no header row. */
+const NO_HEADER = -1;
+
 /** Matches the start of a summary cell, such as "Total" or "Average", in English or Korean. */
 const TOTAL_LABEL =
   /^(?:(?:grand |sub)?totals?|count|average|points possible|(?:총|합|소)?\s?계|총\s?(?:원|인원)?|인원|평균)/i;
+/** Matches a number of people, such as "30 students". */
 const HEAD_COUNT = /^\d+\s?(?:명|students|learners|participants|people)$/i;
 /** Matches the text that may follow `TOTAL_LABEL`, such as " students: 30". */
 const TOTAL_REST = /^\s?(?:students|learners|participants)?[\s:]*(?:\d+\s?(?:명|students|learners|participants)?)?$/i;
@@ -38,15 +42,18 @@ function withoutTitle(rows: readonly ListRow[]): readonly ListRow[] {
   return isTitle ? rows.slice(1) : rows;
 }
 
+/** Reads the names below the header, from the first choice of columns. Skips repeated headers, totals and footnotes. */
 function extractNames(rows: readonly ListRow[], { headerIndex, choices: [columns] }: NameColumns): readonly string[] {
   const headings = rows[headerIndex] ?? [];
   const repeatedHeader = joinNameColumns(headings, columns, headings);
   const names = rows.slice(headerIndex + 1).flatMap((row) => {
     const name = joinNameColumns(row, columns, headings);
-    const first = row.find(Boolean) ?? "";
-    const isSummary = isTotal(name) || (isTotal(first) && !hasLetters(name));
-    return name === "" || name === repeatedHeader || isSummary || FOOTNOTE.test(name) ? [] : name;
+    const firstCell = row.find(Boolean) ?? "";
+    const isSummary = isTotal(name) || (isTotal(firstCell) && !hasLetters(name));
+    const isName = name !== "" && name !== repeatedHeader && !isSummary && !FOOTNOTE.test(name);
+    return isName ? [name] : [];
   });
+
   // Drop a last row that holds only the number of names above it.
   const endsWithCount = names.at(-1) === String(names.length - 1) && names.slice(0, -1).every(hasLetters);
   return endsWithCount ? names.slice(0, -1) : names;
@@ -57,9 +64,11 @@ function hasMultiColumnHeader(rows: readonly ListRow[]): boolean {
   return nameColumns !== undefined && rows[nameColumns.headerIndex].length > 1;
 }
 
+/** Lists the flag for each column that could contain the names, with the column's first few cells. */
 function describeChoices(rows: readonly ListRow[], { headerIndex, choices }: NameColumns): readonly string[] {
+  const tableRows = headerIndex === NO_HEADER ? rows : rows.slice(headerIndex);
   return choices.map(([column]) => {
-    const cells = rows.slice(Math.max(headerIndex, 0)).flatMap((row) => row[column] || []);
+    const cells = tableRows.map((row) => row[column]).filter(Boolean);
     return `  --names-column ${column + 1}  (${cells.slice(0, 3).join(", ")})`;
   });
 }
@@ -69,7 +78,10 @@ function describeChoices(rows: readonly ListRow[], { headerIndex, choices }: Nam
  */
 function splitRows(text: string, file: string, hasChosenColumns: boolean): readonly ListRow[] {
   if (hasChosenColumns || /\.(csv|tsv)$/i.test(file)) return parseRows(text, file);
-  const lines = text.split(/[\r\n]/).flatMap((line) => line.trim() || []);
+  const lines = text
+    .split(/[\r\n]/)
+    .map((line) => line.trim())
+    .filter(Boolean);
   const cells = lines.map((line) => line.split(/[,;]/));
   const isTable = lines.some((line) => line.includes("\t")) || hasMultiColumnHeader(cells);
   return isTable ? parseRows(text, file) : lines.map((line) => [line]);
@@ -92,11 +104,12 @@ export function readClassList(text: string, file: string, wanted?: readonly stri
       `${file}: more than one column could contain the names. Choose one, or join several with commas:`,
       ...describeChoices(rows, nameColumns),
     ]);
+
   const names = extractNames(rows, nameColumns);
   if (names.length === 0) throw new UserError(`${file} contains no names`);
-  const isPlain = nameColumns.headerIndex === -1 && rows.every((row) => row.length === 1);
-  const headings = nameColumns.choices[0].map(
-    (column) => rows[nameColumns.headerIndex]?.[column] || String(column + 1),
-  );
+
+  const { headerIndex, choices } = nameColumns;
+  const isPlain = headerIndex === NO_HEADER && rows.every((row) => row.length === 1);
+  const headings = choices[0].map((column) => rows[headerIndex]?.[column] || String(column + 1));
   return { names, headings: isPlain ? [] : headings };
 }

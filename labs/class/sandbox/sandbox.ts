@@ -1,7 +1,7 @@
 /** A learner's sandbox, which is created when the first command runs. */
 import { closeSync, writeFileSync } from "node:fs";
 import type { Server, Socket } from "node:net";
-import { release } from "node:os";
+import { release as kernelRelease } from "node:os";
 import { createSocketBroker, type SocketBroker } from "../../../testing/namespaces/socket-broker.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import { sandboxCommandLine, sandboxEnvironment } from "./command-line.js";
@@ -39,12 +39,17 @@ async function open(
   const namespaces = await openNamespaces(tools, options);
   const broker = createSocketBroker(tools, namespaces.owner);
   try {
-    // No command has run yet, so the path cannot contain a learner's symlink.
+    // `owner` is the PID of a process in the sandbox. No command has run yet, so the path cannot contain a learner's
+    // symlink.
     if (checkKubeconfig) writeFileSync(`/proc/${namespaces.owner}/root${CHECK_KUBECONFIG}`, checkKubeconfig);
+
     const portHandlers = Object.entries(ports);
     const servers = await Promise.all(portHandlers.map(([port]) => broker.listen(Number(port)))).finally(broker.close);
-    for (const [i, [, handleConnection]] of portHandlers.entries())
-      servers[i]?.on("connection", (connection) => handleConnection(configureSocket(connection))).on("error", () => {});
+    for (const [i, server] of servers.entries()) {
+      const [, handleConnection] = portHandlers[i];
+      server?.on("connection", (connection) => handleConnection(configureSocket(connection)));
+      server?.on("error", () => {});
+    }
     return { namespaces, broker, servers };
   } catch (error) {
     await namespaces.close();
@@ -72,13 +77,14 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
     return opening;
   }
 
+  /** Starts a command in the sandbox. `nice` is its scheduling priority, and applies only if it has no terminal. */
   async function start({ args, folder, env, terminal }: SandboxedCommand, nice: number): Promise<SandboxedProcess> {
     opened ??= startOpening();
     const { namespaces } = await opened;
     // Pass the working directory by file descriptor, so that the host never follows a learner's symlinks.
     const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
     const command = {
-      argv: [...sandboxCommandLine(tools, namespaces, release()), ...args],
+      argv: [...sandboxCommandLine(tools, namespaces, kernelRelease()), ...args],
       cwd: `/proc/${process.pid}/fd/${descriptor}`,
       env: sandboxEnvironment(env),
     };
@@ -110,7 +116,8 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
     },
     async connect(port) {
       opened ??= startOpening();
-      return configureSocket(await (await opened).broker.connect(port));
+      const { broker } = await opened;
+      return configureSocket(await broker.connect(port));
     },
     async close() {
       isClosed = true;

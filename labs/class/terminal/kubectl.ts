@@ -11,6 +11,7 @@ import { findFileArguments, needsTerminal, readsInput } from "./input.js";
 export interface KubectlHost {
   /** The learner's home folder, which is the only folder shared with kubectl. */
   readonly home: string;
+  /** Lets `kubectl edit` open an editor in the simulated shell. */
   readonly editors: EditorBridge;
   sandbox(): Promise<Sandbox>;
 }
@@ -27,15 +28,22 @@ function pipeInput({ source }: Descriptor, child: SandboxedProcess): () => void 
     new Promise((resolve) => {
       cancel = source?.read(resolve) ?? cancel;
     });
-  void (async () => {
+  const forwardChunks = async (): Promise<void> => {
     while (!isDone) {
       const bytes = await readChunk();
-      // If piping stopped during the wait, push the bytes back for the next reader.
-      if (isDone && bytes) source?.unread(bytes);
-      else if (!child.write(bytes)) await child.ready();
+      if (isDone && bytes) {
+        // Piping stopped during the wait, so push the bytes back for the next reader.
+        source?.unread(bytes);
+        return;
+      }
+      // At the end of the input, `bytes` is undefined, and writing that closes kubectl's stdin.
+      const canWriteMore = child.write(bytes);
+      if (!canWriteMore) await child.ready();
       if (!bytes) return;
     }
-  })();
+  };
+
+  void forwardChunks();
   return () => {
     isDone = true;
     cancel();
@@ -55,21 +63,26 @@ async function copy(process: Process, from: Readable | undefined, to: ProgramOut
 /** Connects kubectl to the simulated process's streams and signals, and waits for it to exit. */
 async function attach(process: Process, child: SandboxedProcess, hasTerminal: boolean): Promise<number> {
   const input = process.descriptors.get(0);
-  const { terminal } = input ?? {};
+  const terminal = hasTerminal ? input?.terminal : undefined;
   process.on("INT", () => child.signal("SIGINT"));
   process.on("TERM", () => child.signal("SIGTERM"));
-  process.on("WINCH", () => terminal && hasTerminal && child.resize(terminal));
+  process.on("WINCH", () => terminal && child.resize(terminal));
+
   const readsStdin = readsInput(process.args);
   const stopPiping = readsStdin && input ? pipeInput(input, child) : undefined;
-  // Writing undefined closes kubectl's stdin.
-  if (hasTerminal && terminal) terminal.raw = true;
-  else if (!readsStdin) child.write(undefined);
+  if (terminal) {
+    terminal.raw = true;
+  } else if (!readsStdin) {
+    // Writing undefined closes kubectl's stdin.
+    child.write(undefined);
+  }
+
   try {
     await Promise.all([copy(process, child.stdout, process.stdout), copy(process, child.stderr, process.stderr)]);
     return await process.until(child.exited);
   } finally {
     stopPiping?.();
-    if (hasTerminal && terminal) terminal.raw = false;
+    if (terminal) terminal.raw = false;
   }
 }
 
@@ -82,6 +95,10 @@ async function fail({ stderr }: Process, message: string): Promise<number> {
   return 1;
 }
 
+/** Whether the command is `kubectl diff` with arguments, and not a request for help. */
+const isDiffCommand = (args: readonly string[]): boolean =>
+  args[0] === "diff" && args.length > 1 && !args.some((arg) => /^(?:-h|--help)$/.test(arg));
+
 export const createKubectlProgram =
   (hostOf: (process: Process) => KubectlHost): Program =>
   async (process) => {
@@ -90,8 +107,9 @@ export const createKubectlProgram =
     const [, ...args] = process.args;
     if (findFileArguments(args).some((file) => isOutside(process, home, file)))
       return fail(process, `only files in ${home} can be used`);
-    if (args[0] === "diff" && args.length > 1 && !args.some((arg) => /^(?:-h|--help)$/.test(arg)))
-      return runDiff(process, args.slice(1));
+    if (isDiffCommand(args)) return runDiff(process, args.slice(1));
+
+    // kubectl gets a terminal only if it needs one, and neither stdin nor stdout is redirected.
     const { terminal } = process.descriptors.get(0) ?? {};
     const hasTerminal =
       terminal !== undefined && process.descriptors.get(1)?.terminal === terminal && needsTerminal(args);
@@ -104,15 +122,15 @@ export const createKubectlProgram =
         ...(hasTerminal ? { terminal: { columns: terminal.columns, rows: terminal.rows } } : {}),
       }),
     );
+
     let hasExited = false;
     try {
-      const child = await process.until(childPromise).catch(async (error: Error) => {
-        if (error instanceof SandboxBusy) return error.message;
+      const childOrBusy = await process.until(childPromise).catch(async (error: Error) => {
+        if (error instanceof SandboxBusy) return error;
         throw error;
       });
-      // `child` is an error message if the sandbox was too busy to start kubectl.
-      if (typeof child === "string") return await fail(process, child);
-      const code = await attach(process, child, hasTerminal);
+      if (childOrBusy instanceof SandboxBusy) return await fail(process, childOrBusy.message);
+      const code = await attach(process, childOrBusy, hasTerminal);
       hasExited = true;
       return code;
     } finally {

@@ -43,6 +43,7 @@ export interface Laptop extends KubectlHost {
 interface LaptopParts {
   /** The host path of the learner's home folder. */
   readonly folder: string;
+  /** The IP address of the machine's container. */
   readonly address: string;
   readonly containers: Containers;
   readonly openSandbox: OpenSandbox;
@@ -75,6 +76,7 @@ alias k=kubectl ls='ls --color=auto' grep='grep --color=auto'
 complete -o default -F __start_kubectl kubectl k
 `;
 
+/** Builds a script that writes the kubeconfig to `<folder>/config`, unless a non-empty file is already there. */
 const restoreScript = (folder: string, kubeconfig: string): string => `folder=${quote(folder)}
 if [ -f "$folder/config" ] && [ -s "$folder/config" ]; then exit 0; fi
 mkdir -p "$folder"
@@ -125,6 +127,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
       stderr: DISCARD,
     });
   }
+
   return {
     owner,
     home,
@@ -158,8 +161,10 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     },
     async close() {
       editors.close();
-      (await container?.catch(() => undefined))?.kill();
-      await (await sandbox?.catch(() => undefined))?.close();
+      const startedContainer = await container?.catch(() => undefined);
+      startedContainer?.kill();
+      const openedSandbox = await sandbox?.catch(() => undefined);
+      await openedSandbox?.close();
     },
   };
 }

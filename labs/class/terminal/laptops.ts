@@ -35,7 +35,10 @@ export interface Laptops {
 /** The maximum number of terminals that a learner can have open. */
 const MAX_TERMINALS = 10;
 
-/** Gives a lab access to a learner's files. `unsupported` caches the results of `findUnsupported` for all learners. */
+/**
+ * Gives a lab access to a learner's files. `unsupported` is a cache that all learners share. It maps each script to the
+ * reason why the simulated shell cannot run it, if any.
+ */
 const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefined>>): LearnerHome => ({
   findUnsupported(script) {
     const reason = unsupported.get(script) ?? findUnsupported(script, laptop.owner.files);
@@ -52,6 +55,33 @@ const homeOf = (laptop: Laptop, unsupported: Map<string, Promise<string | undefi
     await runScript(await laptop.container(), script, { input: content });
   },
 });
+
+/** Creates the handler that opens a shell on the laptop for each WebSocket connection from the learner's page. */
+function createTerminals(laptop: Laptop): Terminals {
+  let terminalCount = 0;
+  return (socket) => {
+    if (terminalCount === MAX_TERMINALS) {
+      socket.send(`You already have ${terminalCount} terminals open: close one first.\r\n`);
+      return socket.close();
+    }
+    terminalCount++;
+    socket.on("close", () => terminalCount--);
+
+    // Hold back the browser's messages until the shell exists.
+    socket.pause();
+    laptop
+      .container()
+      .then((container) => attachShell(socket, openShell(container, ["bash"])))
+      .catch(({ message }: Error) => {
+        socket.send(`${message}\r\n`);
+        socket.close();
+      })
+      .finally(() => socket.resume());
+  };
+}
+
+/** Returns 10.0.0.1 for the first laptop, 10.0.0.2 for the second, and so on. */
+const laptopAddress = (number: number): string => `10.0.${number >> 8}.${number & 255}`;
 
 /** Creates the learners' simulated machines, with their home folders in `folder`. */
 export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops {
@@ -76,8 +106,7 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
   });
   return {
     open(owner) {
-      const number = laptops.size + 1;
-      const address = `10.0.${number >> 8}.${number & 255}`;
+      const address = laptopAddress(laptops.size + 1);
       const laptop = createLaptop(owner, {
         folder: path.join(folder, owner.learner.id),
         address,
@@ -85,27 +114,8 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
         openSandbox,
       });
       laptops.set(address, laptop);
-      let terminalCount = 0;
-      const terminals: Terminals = (socket) => {
-        if (terminalCount === MAX_TERMINALS) {
-          socket.send(`You already have ${terminalCount} terminals open: close one first.\r\n`);
-          return socket.close();
-        }
-        terminalCount++;
-        socket.on("close", () => terminalCount--);
-        // Hold back the browser's messages until the shell exists.
-        socket.pause();
-        laptop
-          .container()
-          .then((container) => attachShell(socket, openShell(container, ["bash"])))
-          .catch(({ message }: Error) => {
-            socket.send(`${message}\r\n`);
-            socket.close();
-          })
-          .finally(() => socket.resume());
-      };
       return {
-        terminals,
+        terminals: createTerminals(laptop),
         restoreKubeconfig: laptop.restoreKubeconfig,
         home: homeOf(laptop, unsupported),
         run: async (script) => runScript(await laptop.container(), script, { shell: "bash" }),

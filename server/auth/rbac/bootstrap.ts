@@ -31,9 +31,12 @@ export async function ensurePolicy(
   const roles = [...policy.filter((object) => object.kind === "ClusterRole"), ...extraRoles].sort((a, b) =>
     (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
   );
+  if (aggregate) {
+    // Aggregated roles can be nested, so resolve the innermost first.
+    for (const role of innermostFirst(roles)) role.rules = aggregatedRules(role, roles);
+  }
+
   const writes: Promise<unknown>[] = [];
-  // Aggregated roles can be nested, so resolve the innermost first.
-  for (const role of aggregate ? innermostFirst(roles) : []) role.rules = aggregatedRules(role, roles);
   for (const object of policy) {
     const kind = services.kinds.findKind(RBAC_GROUP, "v1", object.kind as string) as Kind;
     const key = storageKey(kind, object.metadata.namespace ?? "", object.metadata.name as string);
@@ -49,24 +52,27 @@ function innermostFirst(roles: readonly RbacObject[]): RbacObject[] {
   const sorted: RbacObject[] = [];
   const visit = (role: RbacObject): void => {
     if (!role.aggregationRule || sorted.includes(role)) return;
-    for (const { matchLabels } of role.aggregationRule.clusterRoleSelectors as {
-      matchLabels: Record<string, string>;
-    }[]) {
-      for (const [label, value] of Object.entries(matchLabels)) {
-        const selectedRoles = roles.filter(({ metadata }) => metadata.labels?.[label] === value);
-        for (const selectedRole of selectedRoles) visit(selectedRole);
-      }
-    }
+    const selectors = role.aggregationRule.clusterRoleSelectors as { matchLabels: Record<string, string> }[];
+    const selectedRoles = selectors
+      .flatMap(({ matchLabels }) => Object.entries(matchLabels))
+      .flatMap(([label, value]) => roles.filter(({ metadata }) => metadata.labels?.[label] === value));
+    for (const selectedRole of selectedRoles) visit(selectedRole);
     sorted.push(role);
   };
   for (const role of roles) visit(role);
   return sorted;
 }
 
+/** Returns the fields of a binding or role as they are stored, apart from its metadata. */
+function storedFields({ subjects, roleRef, rules, aggregationRule }: RbacObject): Omit<RbacObject, "metadata"> {
+  if (roleRef) return { ...(subjects ? { subjects } : {}), roleRef };
+  // A role with an aggregation rule has no rules until they have been aggregated.
+  return { rules: rules?.length ? rules : null, ...(aggregationRule ? { aggregationRule } : {}) };
+}
+
 function writeNew(services: Services, key: string, object: RbacObject, aggregate: boolean): Promise<unknown> {
   const time = timestamp(services.now());
   const { name, namespace, labels, annotations } = object.metadata;
-  const { subjects, roleRef, rules, aggregationRule } = object;
   const stored: RbacObject = {
     metadata: {
       name,
@@ -77,10 +83,7 @@ function writeNew(services: Services, key: string, object: RbacObject, aggregate
       annotations,
       managedFields: bootstrapManagedFields(object, time, aggregate),
     },
-    // an aggregated role has no rules until they are aggregated
-    ...(roleRef
-      ? { ...(subjects ? { subjects } : {}), roleRef }
-      : { rules: rules?.length ? rules : null, ...(aggregationRule ? { aggregationRule } : {}) }),
+    ...storedFields(object),
   };
   return seed(services, key, stored);
 }
@@ -103,6 +106,7 @@ function bootstrapManagedFields(object: RbacObject, time: string, aggregate: boo
   if (object.roleRef) ownedFields["f:roleRef"] = {};
   if (!object.roleRef && !object.aggregationRule) ownedFields["f:rules"] = {};
   if (object.subjects) ownedFields["f:subjects"] = {};
+
   const entry = (manager: string, operation: "Apply" | "Update", fieldsV1: object): ManagedFieldsEntry =>
     ({ manager, operation, apiVersion: API_VERSION, time, fieldsType: "FieldsV1", fieldsV1 }) as ManagedFieldsEntry;
   const server = entry("kube-apiserver", "Update", ownedFields);
@@ -112,7 +116,7 @@ function bootstrapManagedFields(object: RbacObject, time: string, aggregate: boo
 }
 
 async function reconcile(services: Services, kind: Kind, existing: RbacObject, expected: RbacObject): Promise<void> {
-  // the controller owns the rules of aggregated roles
+  // Expect no rules in an aggregated role, because the aggregation controller owns them.
   const result = reconcilePolicy(existing, expected.aggregationRule ? { ...expected, rules: [] } : expected);
   if (result.action === "none") return;
   const target = {
@@ -125,6 +129,8 @@ async function reconcile(services: Services, kind: Kind, existing: RbacObject, e
     await put(services, CONTEXT, target, result.object);
     return;
   }
+
+  // The object cannot be updated to the expected state, so recreate it.
   await remove(services, CONTEXT, target, { preconditions: { uid: existing.metadata.uid } });
   await create(services, CONTEXT, { ...target, name: "" }, expected);
 }

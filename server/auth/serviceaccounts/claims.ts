@@ -48,11 +48,13 @@ export interface TokenParameters {
   readonly audiences: readonly string[];
   /** Milliseconds since the epoch. */
   readonly now: number;
+  /** The token's lifetime. */
   readonly seconds: number;
   /**
    * The token's age in seconds at which the client should have replaced it. Later uses are flagged in the audit log.
    */
   readonly warnAfter?: number;
+  /** The token's unique ID, for the `jti` claim. */
   readonly id: string;
 }
 
@@ -112,6 +114,18 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
   if (iat !== undefined && nowSeconds + LEEWAY_SECONDS < iat) reject("service account token is issued in the future");
 }
 
+const isDeleted = ({ metadata: { deletionTimestamp } }: ApiObject, now: number): boolean =>
+  deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - LEEWAY_SECONDS * 1000;
+
+/** Throws unless the object that a token is bound to still exists, and has the UID that the token names. */
+function checkBoundObject(kindName: string, ref: TokenReference, object: ApiObject | undefined, now: number): void {
+  if (!object) reject("service account token has been invalidated");
+  const { uid } = object.metadata;
+  if (uid !== ref.uid)
+    reject(`${kindName} UID (${uid}) does not match service account ${kindName} ref claim (${ref.uid ?? ""})`);
+  if (isDeleted(object, now)) reject("service account token has been invalidated");
+}
+
 /**
  * Validates the claims of a verified token, and returns its user. Throws InvalidCredentialsError when the token has
  * expired, or when an object that it is bound to does not exist any more. Source: validator.Validate.
@@ -119,31 +133,17 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
 export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
   checkTime(claims, now);
   const { namespace = "", serviceaccount = {}, pod, secret, node } = claims["kubernetes.io"] ?? {};
-  const isDeleted = ({ metadata: { deletionTimestamp } }: ApiObject): boolean =>
-    deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - LEEWAY_SECONDS * 1000;
+
   const name = serviceaccount.name || reject("resource name may not be empty");
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts ${quote(name)} not found`);
   if (account.metadata.uid !== serviceaccount.uid)
     reject(`service account UID (${account.metadata.uid}) does not match claim (${serviceaccount.uid ?? ""})`);
-  if (isDeleted(account)) reject(`service account ${namespace}/${name} has been deleted`);
-  const checkBound = (
-    resource: "pods" | "secrets" | "nodes",
-    ref: TokenReference | undefined,
-    kindName: string,
-  ): void => {
-    if (!ref) return;
-    const object =
-      find(resource, resource === "nodes" ? "" : namespace, ref.name ?? "") ??
-      reject("service account token has been invalidated");
-    const { uid } = object.metadata;
-    if (uid !== ref.uid)
-      reject(`${kindName} UID (${uid}) does not match service account ${kindName} ref claim (${ref.uid ?? ""})`);
-    if (isDeleted(object)) reject("service account token has been invalidated");
-  };
-  checkBound("secrets", secret, "secret");
-  checkBound("pods", pod, "pod");
+  if (isDeleted(account, now)) reject(`service account ${namespace}/${name} has been deleted`);
+
+  if (secret) checkBoundObject("secret", secret, find("secrets", namespace, secret.name ?? ""), now);
+  if (pod) checkBoundObject("pod", pod, find("pods", namespace, pod.name ?? ""), now);
   // Check the node only if the token is bound to it. In a pod-bound token, the node is only informational.
-  if (!pod) checkBound("nodes", node, "node");
+  if (node && !pod) checkBoundObject("node", node, find("nodes", "", node.name ?? ""), now);
   return userFromClaims(claims);
 }
 

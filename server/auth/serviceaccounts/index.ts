@@ -28,12 +28,15 @@ export interface TokenOptions {
   readonly audiences: readonly string[];
   /** Key getters, which are first called when a token is issued or verified. */
   readonly keys: { signing(): SigningKey; public(): readonly PublicKey[] };
+  /** Overrides the URL of the public keys in the OpenID discovery document. */
   readonly jwksUri?: string;
+  /** Records the use of legacy tokens, which are stored in Secrets. */
   readonly track?: TokenTracker;
 }
 
 interface TokenGrant {
   readonly audiences: readonly string[];
+  /** The requested lifetime. */
   readonly seconds: number;
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -87,6 +90,15 @@ const EXTENDED_SECONDS = 365 * 24 * 3600;
 
 const encodeJwtPart = (value: object): string => Buffer.from(goJson(value)).toString("base64url");
 
+/**
+ * Builds a signed JWT. No library is used, because JWT libraries are asynchronous, and a program reads its token file
+ * synchronously.
+ */
+function signToken(claims: object, key: SigningKey): string {
+  const text = `${encodeJwtPart({ alg: key.algorithm, kid: key.id })}.${encodeJwtPart(claims)}`;
+  return `${text}.${key.sign(text).toString("base64url")}`;
+}
+
 export function createTokens({
   store,
   now,
@@ -97,12 +109,6 @@ export function createTokens({
   track,
 }: TokenOptions): ServiceAccountTokens {
   const find = createObjectFinder(store);
-  // sign by hand, because JWT libraries are async and a program reads its token file synchronously
-  const signToken = (claims: object): string => {
-    const key = keys.signing();
-    const text = `${encodeJwtPart({ alg: key.algorithm, kid: key.id })}.${encodeJwtPart(claims)}`;
-    return `${text}.${key.sign(text).toString("base64url")}`;
-  };
   const grant: ServiceAccountTokens["grant"] = (
     account,
     bound,
@@ -121,15 +127,16 @@ export function createTokens({
       id,
       ...lifetime,
     });
-    return { token: signToken(claims), credential: `JTI=${id}` };
+    return { token: signToken(claims, keys.signing()), credential: `JTI=${id}` };
   };
-  let documents: { readonly address: string; readonly texts: OpenIdDocuments } | undefined;
+
+  let cachedDocuments: { readonly address: string; readonly texts: OpenIdDocuments } | undefined;
   return {
     issuers,
     audiences,
     authenticate: serviceAccountTokenAuthenticator({ issuers, audiences, keys: keys.public, find, now, track }),
     grant,
-    forSecret: (account, tokenSecret) => signToken(createSecretClaims(account, tokenSecret)),
+    forSecret: (account, tokenSecret) => signToken(createSecretClaims(account, tokenSecret), keys.signing()),
     forPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
       const storedPod = find("pods", namespace, name);
       const account = storedPod && find("serviceaccounts", namespace, storedPod.spec.serviceAccountName ?? "");
@@ -139,9 +146,11 @@ export function createTokens({
     },
     documents(address) {
       if (!isDiscoverable(issuers[0])) return undefined;
-      if (documents?.address !== address)
-        documents = { address, texts: openIdDocuments({ issuer: issuers[0], jwksUri, address, keys: keys.public() }) };
-      return documents.texts;
+      if (cachedDocuments?.address !== address) {
+        const texts = openIdDocuments({ issuer: issuers[0], jwksUri, address, keys: keys.public() });
+        cachedDocuments = { address, texts };
+      }
+      return cachedDocuments.texts;
     },
   };
 }

@@ -47,13 +47,22 @@ interface ParsedToken {
 interface SignedToken {
   readonly sub?: string;
   readonly aud: readonly string[];
+  /**
+   * Validates the token's claims at `time`, and returns its user. Throws InvalidCredentialsError if they no longer
+   * hold.
+   */
   resolveUser(time: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
 }
 
+/** Whether the text is unpadded base64url, whose length is never 1 modulo 4. */
+const isBase64Url = (text: string): boolean => /^[\w-]*$/.test(text) && text.length % 4 !== 1;
+
+const isOptionalString = (value: unknown): boolean =>
+  value === undefined || value === null || typeof value === "string";
+
 /** Decodes a JWT segment. Returns undefined unless it is a base64url-encoded JSON object. */
 function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefined {
-  // The length of valid base64 is never 1 modulo 4.
-  if (!/^[\w-]+$/.test(text) || text.length % 4 === 1) return undefined;
+  if (text === "" || !isBase64Url(text)) return undefined;
   try {
     const value: unknown = JSON.parse(Buffer.from(text, "base64url").toString("utf8"));
     return typeof value === "object" && value !== null && !Array.isArray(value)
@@ -67,18 +76,58 @@ function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefi
 /** Parses a token's claims without verifying the signature. Returns undefined if it is not a signed JWT. */
 function parseToken(token: string): ParsedToken | undefined {
   const [header = "", payload = "", signature, ...extraParts] = token.split(".", 4);
-  if (signature === undefined || extraParts.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1)
-    return undefined;
+  if (signature === undefined || extraParts.length > 0 || !isBase64Url(signature)) return undefined;
+
   const { iss, "kubernetes.io": bound } = decodeSegment(payload) ?? {};
-  const decodedHeader = typeof iss === "string" ? (decodeSegment(header) as TokenHeader | undefined) : undefined;
-  const isOptionalString = (value: unknown): boolean =>
-    value === undefined || value === null || typeof value === "string";
-  return decodedHeader && isOptionalString(decodedHeader.alg) && isOptionalString(decodedHeader.kid)
-    ? { header: decodedHeader, issuer: iss as string, isBound: bound !== undefined }
-    : undefined;
+  if (typeof iss !== "string") return undefined;
+
+  const decodedHeader = decodeSegment(header) as TokenHeader | undefined;
+  if (!decodedHeader || !isOptionalString(decodedHeader.alg) || !isOptionalString(decodedHeader.kid)) return undefined;
+  return { header: decodedHeader, issuer: iss, isBound: bound !== undefined };
 }
 
 const formatList = (texts: readonly string[]): string => `[${texts.map(quote).join(" ")}]`;
+
+const toBoundToken = (claims: TokenClaims, { find }: SecretTokenOptions): SignedToken => ({
+  ...claims,
+  resolveUser(time, annotate) {
+    const user = validateClaims(claims, find, time);
+    const { warnafter: warnAfterSeconds } = claims["kubernetes.io"] ?? {};
+    if (warnAfterSeconds && time > warnAfterSeconds * 1000)
+      annotate?.(
+        "authentication.k8s.io/stale-token",
+        `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(time / 1000) - warnAfterSeconds}`,
+      );
+    return user;
+  },
+});
+
+function toSecretToken(payload: Uint8Array, token: string, secretOptions: SecretTokenOptions): SignedToken {
+  const claims = parseSecretClaims(payload);
+  return {
+    ...claims,
+    resolveUser: (at, annotate) => validateSecretToken(claims, token, secretOptions, at, annotate),
+  };
+}
+
+/**
+ * Verifies a token's signature with the key that its header names, or else with any key. Returns the token's payload.
+ */
+async function verifySignature(
+  token: string,
+  { kid }: TokenHeader,
+  keys: TokenVerifierOptions["keys"],
+): Promise<Uint8Array> {
+  const candidateKeys = keys().filter(({ id }) => !kid || id === kid);
+  if (candidateKeys.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
+  const { compactVerify } = await loadJose();
+  for (const { algorithm, key } of candidateKeys) {
+    const algorithms = algorithm === "RS256" ? RSA_ALGORITHMS : [algorithm];
+    const result = await compactVerify(token, key, { algorithms }).catch(() => undefined);
+    if (result) return result.payload;
+  }
+  throw new InvalidCredentialsError("go-jose/go-jose: error in cryptographic primitive");
+}
 
 /**
  * Authenticates service account tokens. Signature checks are cached. Expiry and bound objects are checked on every
@@ -94,6 +143,7 @@ export function serviceAccountTokenAuthenticator({
   /** An LRU cache of verified tokens, keyed by digest. */
   const verified = new Map<string, SignedToken>();
   const cacheToken = (digest: string, token: SignedToken): void => {
+    // Insert the token again, so that the map's first key is always the least recently used.
     verified.delete(digest);
     verified.set(digest, token);
     if (verified.size > TOKEN_CACHE_SIZE) verified.delete(verified.keys().next().value as string);
@@ -115,44 +165,6 @@ export function serviceAccountTokenAuthenticator({
     return user instanceof Promise ? user.then((resolved) => ({ user: resolved, audiences })) : { user, audiences };
   };
 
-  const toBoundToken = (claims: TokenClaims): SignedToken => ({
-    ...claims,
-    resolveUser(time, annotate) {
-      const user = validateClaims(claims, secretOptions.find, time);
-      const { warnafter: warnAfterSeconds } = claims["kubernetes.io"] ?? {};
-      if (warnAfterSeconds && time > warnAfterSeconds * 1000)
-        annotate?.(
-          "authentication.k8s.io/stale-token",
-          `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(time / 1000) - warnAfterSeconds}`,
-        );
-      return user;
-    },
-  });
-  const toSecretToken = (payload: Uint8Array, token: string): SignedToken => {
-    const claims = parseSecretClaims(payload);
-    return {
-      ...claims,
-      resolveUser: (at, annotate) => validateSecretToken(claims, token, secretOptions, at, annotate),
-    };
-  };
-
-  const verifySignature = async (
-    token: string,
-    { kid }: TokenHeader,
-    parsePayload: (payload: Uint8Array) => SignedToken,
-  ): Promise<SignedToken> => {
-    const candidateKeys = keys().filter(({ id }) => !kid || id === kid);
-    if (candidateKeys.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
-    const { compactVerify } = await loadJose();
-    for (const { algorithm, key } of candidateKeys) {
-      const result = await compactVerify(token, key, {
-        algorithms: algorithm === "RS256" ? RSA_ALGORITHMS : [algorithm],
-      }).catch(() => undefined);
-      if (result) return parsePayload(result.payload);
-    }
-    throw new InvalidCredentialsError("go-jose/go-jose: error in cryptographic primitive");
-  };
-
   return (token, requestedAudiences, annotate) => {
     const digest = createHash("sha256").update(token).digest("base64");
     const cached = verified.get(digest);
@@ -160,15 +172,18 @@ export function serviceAccountTokenAuthenticator({
       cacheToken(digest, cached);
       return validate(cached, requestedAudiences, annotate);
     }
+
     const parsed = parseToken(token);
     if (!parsed) return undefined;
-    // a configured issuer may equal the legacy issuer, in which case the claims determine the token type
+    // A configured issuer may equal the legacy issuer. The claims then determine the type of the token.
     const isKnownIssuer = issuers.includes(parsed.issuer);
     const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isKnownIssuer && parsed.isBound);
     if (!isKnownIssuer && !isSecretToken) return undefined;
-    return verifySignature(token, parsed.header, (payload) =>
-      isSecretToken ? toSecretToken(payload, token) : toBoundToken(parseClaims(payload)),
-    ).then((signed) => {
+
+    return verifySignature(token, parsed.header, keys).then((payload) => {
+      const signed = isSecretToken
+        ? toSecretToken(payload, token, secretOptions)
+        : toBoundToken(parseClaims(payload), secretOptions);
       cacheToken(digest, signed);
       return validate(signed, requestedAudiences, annotate);
     });

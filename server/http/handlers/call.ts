@@ -19,12 +19,13 @@ export interface DispatchServices {
   readonly clock: StreamClock;
   /** A function for each open stream that ends it. They are called when the server closes. */
   readonly streams: Set<() => void>;
+  /** Access to running containers, for logs, exec and proxying. */
   readonly pods?: StreamingRuntime;
   readonly faults?: RequestFaults;
   readonly metrics?: Pick<RequestMetrics, "watchEventCounter">;
   /** The injected fault that this watch request triggered, if any. */
   readonly hit?: TriggeredRequestFault;
-  /** See `RequestContext.trusted`. */
+  /** Whether the process itself makes the request, which then has all permissions. */
   readonly trusted?: boolean;
   /** Resumes a watch that a `stale` fault has paused. */
   resume?(): void;
@@ -52,11 +53,11 @@ export const VERB_BY_METHOD: Readonly<Record<string, string>> = {
  * Whether a resource cannot be returned as a Table, because upstream has no table converter for it. That applies to
  * connect subresources, a few other subresources, and reviews, which have only one verb.
  */
-const isTableless = ({ verbs, views, connect }: Kind, subresource: string): boolean =>
-  subresource
-    ? views?.some(({ name, tableless }) => name === subresource && tableless) === true ||
-      connect?.some(({ name }) => name === subresource) === true
-    : verbs?.length === 1;
+function isTableless({ verbs, views, connect }: Kind, subresource: string): boolean {
+  if (!subresource) return verbs?.length === 1;
+  if (views?.some(({ name, tableless }) => name === subresource && tableless)) return true;
+  return connect?.some(({ name }) => name === subresource) === true;
+}
 
 /** A resource request, with the helpers that all handlers share. */
 export class ResourceCall implements ResourceRequest {

@@ -32,8 +32,10 @@ export async function connectObject(call: ResourceCall): Promise<void> {
   const isProxied = path.subresource === "proxy";
   const verb = VERB_BY_METHOD[method] ?? (isProxied && method === "OPTIONS" ? "get" : "");
   if (!connect.verbs.includes(verb)) throw call.routing.methodError(call);
+
   const type = subresourceBodyType(kind, path.subresource);
   const proxyPath = isProxied ? getProxyPath(path.rest, stripQuery(request.url)) : "";
+  // Options such as PodExecOptions come from the query instead of a body, and go through admission here.
   if (type.schema.builtIn && type.kind.endsWith("Options")) {
     if (query.has("dryRun")) throw badRequest("dryRun is not supported");
     await admitConnection(
@@ -43,9 +45,15 @@ export async function connectObject(call: ResourceCall): Promise<void> {
       connectOptions(type.schema, query, proxyPath),
     );
   }
-  if (isProxied && server.pods)
-    return (await loadProxy()).serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
-  if (kind.resource === "pods" && server.pods && (await servePodSubresource(call, server.pods))) return;
+
+  if (isProxied && server.pods) {
+    const { serveProxy } = await loadProxy();
+    return serveProxy(createPodCall(call, server.pods), kind.resource, proxyPath);
+  }
+  if (kind.resource === "pods" && server.pods) {
+    const wasServed = await servePodSubresource(call, server.pods);
+    if (wasServed) return;
+  }
   return createSubresource(call, connect, verb);
 }
 
@@ -75,15 +83,14 @@ async function createSubresource(call: ResourceCall, connect: KindConnection, ve
     throw notImplemented(`${kind.resource}/${path.subresource}`);
   }
   if (verb !== "create") throw call.routing.methodError(call);
+
   const rendering = call.negotiate();
   const ctx = call.createRequestContext(parseWriteQuery(query, "CreateOptions"));
   const bodyKind = { ...kind, ...connect, printer: undefined } as Kind;
   const { release } = services.kinds;
-  const body = auditObject(
-    request,
-    { ...bodyKind, defaults: connect.defaults },
-    await decodeBody(request, undefined, bodyKind, ctx, { accepts: connect.accepts, release }),
-    release,
-  );
-  return call.send(await handlePost(body, target, ctx, services), rendering, bodyKind);
+  const body = await decodeBody(request, undefined, bodyKind, ctx, { accepts: connect.accepts, release });
+  auditObject(request, { ...bodyKind, defaults: connect.defaults }, body, release);
+
+  const response = await handlePost(body, target, ctx, services);
+  return call.send(response, rendering, bodyKind);
 }

@@ -66,16 +66,21 @@ const routesOfVersion = (groupVersion: GroupVersion, text: Descriptions): OpenAp
         ...groupVersion.kinds.flatMap((kind) => resourceRoutes(kind, text.parameter)),
       ];
 
+/**
+ * Builds a document. Schemas are added for those of `kinds` that are not built in. `custom` is true for the v3 document
+ * of a custom group version.
+ */
 function buildDocument(
   { text, release }: DocumentSources,
   routes: readonly OpenApiOperation[],
   scope: OpenApiScope,
-  customKinds: readonly Kind[] = [],
+  kinds: readonly Kind[] = [],
   custom = false,
 ): OpenApiDocument {
   const schemas = new Schemas(scope, text, release);
-  for (const kind of customKinds)
+  for (const kind of kinds) {
     if (!kind.schema.builtIn) defineCustom(kind, kind.schema, schemas, scope.version, text);
+  }
   return scope.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
 }
 
@@ -119,10 +124,8 @@ const hasAllUpstreamKinds = ({ group, version, kinds }: GroupVersion, release: R
     getBuiltInKinds(release).filter((kind) => kind.group === group && kind.version === version),
   );
 
-/** Creates the lazily built documents for a list of kinds. */
-export function createOpenApiDocuments(kinds: readonly Kind[], options: DocumentOptions = {}): OpenApiDocuments {
-  const { now = () => new Date(), release = DEFAULT_RELEASE, text = descriptions(release), before } = options;
-  const sources = { text, release };
+/** Groups kinds by the name of their v3 document, such as `apis/apps/v1`. */
+function groupKindsByVersion(kinds: readonly Kind[]): Map<string, GroupVersion> {
   const groupVersions = new Map<string, GroupVersion>();
   for (const kind of kinds) {
     const name = groupVersionPath(kind);
@@ -134,12 +137,21 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
       custom: !kind.schema.builtIn,
     });
   }
-  const groups = new Set(
-    [...groupVersions.values()]
-      .filter((groupVersion) => !groupVersion.custom)
-      .map((groupVersion) => groupVersion.group),
-  );
-  groups.delete("");
+  return groupVersions;
+}
+
+/** Returns the built-in API groups, apart from the core group. */
+function namedBuiltInGroups(groupVersions: Iterable<GroupVersion>): Set<string> {
+  const named = [...groupVersions].filter(({ group, custom }) => !custom && group !== "");
+  return new Set(named.map(({ group }) => group));
+}
+
+/** Creates the lazily built documents for a list of kinds. */
+export function createOpenApiDocuments(kinds: readonly Kind[], options: DocumentOptions = {}): OpenApiDocuments {
+  const { now = () => new Date(), release = DEFAULT_RELEASE, text = descriptions(release), before } = options;
+  const sources = { text, release };
+  const groupVersions = groupKindsByVersion(kinds);
+  const groups = namedBuiltInGroups(groupVersions.values());
 
   const builders = new Map<string, () => RenderedDocument>();
   // The precomputed hashes are valid only for the default version with the default descriptions.
@@ -171,6 +183,15 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
     rendered.set(key, found);
     return found;
   };
+  const buildV2 = (): RenderedDocument => {
+    const routes = [
+      ...Object.values(ROOT_DOCUMENTS),
+      ...[...groups].map(groupRoute),
+      ...[...groupVersions.values()].flatMap((groupVersion) => routesOfVersion(groupVersion, text)),
+    ];
+    return renderV2(buildDocument(sources, routes, { version: 2 }, kinds), now());
+  };
+
   return {
     findCached: (name, expectedKinds) => (sameKinds(kindsOf(name), expectedKinds) ? rendered.get(name) : undefined),
     names: [...builders.keys()].sort(),
@@ -178,15 +199,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
       const build = builders.get(name);
       return build && getOrBuild(name, build);
     },
-    v2: () =>
-      getOrBuild("v2", () => {
-        const routes = [
-          ...Object.values(ROOT_DOCUMENTS),
-          ...[...groups].map(groupRoute),
-          ...[...groupVersions.values()].flatMap((groupVersion) => routesOfVersion(groupVersion, text)),
-        ];
-        return renderV2(buildDocument(sources, routes, { version: 2 }, kinds), now());
-      }),
+    v2: () => getOrBuild("v2", buildV2),
   };
 }
 

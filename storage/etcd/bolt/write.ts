@@ -32,20 +32,23 @@ class PageWriter {
 
   /** Appends a page with `count` elements and a body of `size` bytes, and returns its page number. */
   add(flags: number, count: number, body: readonly Uint8Array[], size: number): number {
+    const pageNumber = this.nextPage;
     const pages = Math.max(Math.ceil((SIZE.header + size) / PAGE_SIZE), 1);
     const page = Buffer.alloc(pages * PAGE_SIZE);
-    page.writeBigUInt64LE(BigInt(this.nextPage), HEADER_OFFSET.id);
+    page.writeBigUInt64LE(BigInt(pageNumber), HEADER_OFFSET.id);
     page.writeUInt16LE(flags, HEADER_OFFSET.flags);
     page.writeUInt16LE(count, HEADER_OFFSET.count);
     page.writeUInt32LE(pages - 1, HEADER_OFFSET.overflow);
+
     let offset: number = SIZE.header;
     for (const part of body) {
       page.set(part, offset);
       offset += part.length;
     }
+
     this.#written.push(page);
     this.nextPage += pages;
-    return this.nextPage - pages;
+    return pageNumber;
   }
 
   allPages(): Buffer[] {
@@ -79,27 +82,32 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
       offset += value.length;
     }
   });
-  return pages.add(elements[0]?.page === undefined ? FLAG.leaf : FLAG.branch, elements.length, body, size);
+  const isLeaf = elements[0]?.page === undefined;
+  return pages.add(isLeaf ? FLAG.leaf : FLAG.branch, elements.length, body, size);
 }
 
 /** Writes the elements as a B+ tree, and returns the root's page number. */
-function writeTree(pages: PageWriter, elements: Iterable<PageElement>, holdsBuckets = false): number {
+function writeTree(pages: PageWriter, elements: Iterable<PageElement>, { holdsBuckets = false } = {}): number {
+  /** The elements of the next level up: one for each page of this level. */
   const parents: PageElement[] = [];
-  let page: PageElement[] = [];
-  let size = 0;
+  let pending: PageElement[] = [];
+  let pendingBytes = 0;
   const flushPage = (): void => {
-    parents.push({ key: page[0]?.key ?? new Uint8Array(), page: writePage(pages, page, size, holdsBuckets) });
-    page = [];
-    size = 0;
+    const page = writePage(pages, pending, pendingBytes, holdsBuckets);
+    parents.push({ key: pending[0]?.key ?? new Uint8Array(), page });
+    pending = [];
+    pendingBytes = 0;
   };
+
   for (const element of elements) {
     const addedBytes = elementSize(element);
-    if (page.length > 0 && (SIZE.header + size + addedBytes > PAGE_SIZE || page.length === MAX_PAGE_ELEMENTS))
-      flushPage();
-    page.push(element);
-    size += addedBytes;
+    const isPageFull = SIZE.header + pendingBytes + addedBytes > PAGE_SIZE || pending.length === MAX_PAGE_ELEMENTS;
+    if (isPageFull && pending.length > 0) flushPage();
+    pending.push(element);
+    pendingBytes += addedBytes;
   }
-  if (page.length > 0 || parents.length === 0) flushPage();
+  // Write the last page. For an empty tree, this is an empty leaf.
+  flushPage();
   return parents.length === 1 ? (parents[0].page as number) : writeTree(pages, parents);
 }
 
@@ -135,7 +143,8 @@ export function writeBolt(buckets: Readonly<Record<string, BucketEntries>>): Buf
       const elements = Array.from(buckets[name], ([key, value]) => ({ key, value }));
       return { key: Buffer.from(name), value: bucketHeader(writeTree(pages, elements)) };
     });
-  const root = writeTree(pages, roots, true);
+  const root = writeTree(pages, roots, { holdsBuckets: true });
+  // A new file has no free pages, so its freelist is empty.
   const freelist = pages.add(FLAG.freelist, 0, [], 0);
   const meta = [0, 1].map((id) => metaPage(id, root, freelist, pages.nextPage));
   return Buffer.concat([...meta, ...pages.allPages()]);

@@ -21,9 +21,17 @@ import { Legend } from "./legend.js";
 import { Track } from "./track.js";
 import { lengthOf } from "./units.js";
 
+/**
+ * Whether a track follows the column at `index`. The pods column has one even if it is the last column, to hold the
+ * NetworkPolicy arrows.
+ */
+const hasTrackAfter = (columns: readonly MapColumn[], index: number): boolean =>
+  index < columns.length - 1 || columns[index] === "pods";
+
 interface SheetProps {
   readonly of: MapSheet;
   readonly texts: Texts;
+  /** Expands or collapses the group of pods with this key. */
   readonly onToggle: (key: string) => void;
 }
 
@@ -43,7 +51,7 @@ function Sheet({ of: { model, columns, height, groups, cards, tracks }, texts, o
               <Cards column={column} cards={cards[column]} model={model} texts={texts} />
             )}
           </div>
-          {(i < columns.length - 1 || column === "pods") && <Track strokes={tracks[i] ?? []} height={height} />}
+          {hasTrackAfter(columns, i) && <Track strokes={tracks[i] ?? []} height={height} />}
         </>
       ))}
     </div>
@@ -62,24 +70,24 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
 const longestServiceAddress = (sheets: readonly MapSheet[]): number =>
   sheets
     .flatMap(({ model }) => model.services)
-    .reduce((max, { service: { ip, ports } }) => Math.max(max, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
+    .map(({ service: { ip, ports } }) => (ip ? `${ip} · ${ports.join(", ")}` : ""))
+    .reduce((max, address) => Math.max(max, address.length), 0);
 
 /**
  * Returns the CSS variables that size a band's grid. `ui/map.css` defines each column's minimum width as `--<name>` and
  * its maximum as `--<name>-most`.
  */
 function gridVariablesOf({ columns, characters, sheets }: MapBand) {
-  // `between` is the gap in which lines are drawn. The pods column is followed by a gap even if it is the last column,
-  // to hold the NetworkPolicy arrows.
-  const gridColumns = columns.flatMap((column, i) =>
-    i < columns.length - 1 || column === "pods" ? [column, "between"] : column,
-  );
+  // In the CSS, a track is the grid column named `between`.
+  const gridColumns = columns.flatMap((column, i) => (hasTrackAfter(columns, i) ? [column, "between"] : [column]));
+  const widthRanges = gridColumns.map((name) => {
+    const minimum = name === "services" ? "services-fitted" : name;
+    return `minmax(var(--${minimum}), var(--${name}-most))`;
+  });
   return {
     "--characters": characters,
     "--address": longestServiceAddress(sheets),
-    "--columns": gridColumns
-      .map((name) => `minmax(var(--${name === "services" ? "services-fitted" : name}), var(--${name}-most))`)
-      .join(" "),
+    "--columns": widthRanges.join(" "),
     "--narrowest": `calc(${gridColumns.map((name) => `var(--${name})`).join(" + ")})`,
   };
 }
@@ -96,14 +104,13 @@ const ColumnHeadings = ({ columns, texts }: { readonly columns: readonly MapColu
   </div>
 );
 
-function Band({
-  of: band,
-  hasHeads,
-  texts,
-  onToggle,
-}: { readonly of: MapBand } & Pick<NamespaceSectionProps, "hasHeads" | "texts" | "onToggle">) {
+interface MapBandProps extends Pick<NamespaceSectionProps, "hasHeads" | "texts" | "onToggle"> {
+  readonly of: MapBand;
+}
+
+function Band({ of: band, hasHeads, texts, onToggle }: MapBandProps) {
   const element = useRef<HTMLDivElement>(null);
-  // a map that is wider than the screen starts with its pods in view
+  // If the map is wider than the screen, scroll the pods column into view.
   useLayoutEffect(() => {
     const scroller = element.current;
     const pods = scroller?.querySelector(".of-pods");
@@ -122,6 +129,7 @@ function Band({
 
 interface NamespaceSectionProps extends Pick<SheetProps, "texts" | "onToggle"> {
   readonly of: NamespaceMap;
+  /** Shows the next page of objects. */
   readonly onMore: () => void;
   readonly hasTitle: boolean;
   /** Whether to show column headings. Only a small map has them, because it consists of a single sheet. */
@@ -172,9 +180,19 @@ interface MapProps {
 /** Tracks the object under the pointer, to highlight its related objects. */
 function useHovered() {
   const [hoveredKey, setHoveredKey] = useState<string>();
-  const onHover = ({ target }: Event): void =>
-    setHoveredKey((target as Element).closest("[data-choose]")?.getAttribute("data-choose") ?? undefined);
+  const onHover = ({ target }: Event): void => {
+    // The `data-choose` attribute holds the key of the object that an element stands for.
+    const element = (target as Element).closest("[data-choose]");
+    setHoveredKey(element?.getAttribute("data-choose") ?? undefined);
+  };
   return { hoveredKey, onPointerOver: onHover, onPointerLeave: () => setHoveredKey(undefined) };
+}
+
+function withKeyToggled(keys: ReadonlySet<string>, key: string): ReadonlySet<string> {
+  const result = new Set(keys);
+  if (keys.has(key)) result.delete(key);
+  else result.add(key);
+  return result;
 }
 
 export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: MapProps) {
@@ -185,15 +203,16 @@ export function NamespaceMaps({ model, waitReasons, texts, showsNamespaces }: Ma
     selectionKeys.size === 0 && hoveredKey && model.snapshot.size < MAX_OBJECTS_FOR_HOVER
       ? relatedTo(model.snapshot, hoveredKey)
       : selectionKeys;
+
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [pages, setPages] = useState(1);
   const { maps, hidden, isDense } = useMemo(
     () => layOutMaps({ model, waits: waitReasons, toggled, pages }),
     [model, waitReasons, toggled, pages],
   );
-  const onToggle = (key: string): void =>
-    setToggled((before) => new Set(before.has(key) ? [...before].filter((other) => other !== key) : [...before, key]));
+  const onToggle = (key: string): void => setToggled((before) => withKeyToggled(before, key));
   const sheets = maps.flatMap(({ bands }) => bands.flatMap((band) => band.sheets));
+
   return (
     <div class={isDense ? "map dense" : "map"} {...pointerListeners}>
       <RelatedKeys.Provider value={highlightedKeys}>

@@ -29,7 +29,8 @@ const COLUMNS = [
 const subsetsOf = (object: Endpoints): EndpointSubset[] => object.subsets ?? [];
 
 function validateAddress(address: EndpointAddress, path: string): FieldError[] {
-  const errors = isValidIPForLegacyField(`${path}.ip`, address.ip ?? "", true);
+  const isStrict = true;
+  const errors = isValidIPForLegacyField(`${path}.ip`, address.ip ?? "", isStrict);
   if (address.hostname) errors.push(...validateDNS1123Label(address.hostname, `${path}.hostname`));
   if (address.nodeName !== undefined && address.nodeName !== null)
     errors.push(...validateDNS1123Subdomain(address.nodeName, `${path}.nodeName`));
@@ -78,21 +79,25 @@ function warnings(object: Endpoints): string[] {
   ]);
 }
 
+/** Formats each combination of a port and a ready address, or only the addresses if there are no ports. */
+function formatSubset({ addresses = [], ports = [] }: EndpointSubset): string[] {
+  if (ports.length === 0) return addresses.map(({ ip }) => ip);
+  const hosts = addresses.map(({ ip }) => (ip.includes(":") ? `[${ip}]` : ip));
+  return ports.flatMap(({ port }) => hosts.map((host) => `${host}:${port ?? 0}`));
+}
+
+const MAX_PRINTED_ADDRESSES = 3;
+
 /**
  * Formats up to three addresses, followed by a count of the rest. Source: pkg/printers/internalversion formatEndpoints.
  */
 function formatEndpoints(object: Endpoints): string {
   const subsets = subsetsOf(object);
   if (subsets.length === 0) return "<none>";
-  const formatted = subsets.flatMap(({ addresses = [], ports = [] }) =>
-    ports.length === 0
-      ? addresses.map((address) => address.ip)
-      : ports.flatMap((port) =>
-          addresses.map((address) => `${address.ip.includes(":") ? `[${address.ip}]` : address.ip}:${port.port ?? 0}`),
-        ),
-  );
-  const printed = formatted.slice(0, 3).join(",");
-  return formatted.length > 3 ? `${printed} + ${formatted.length - 3} more...` : printed;
+  const formatted = subsets.flatMap(formatSubset);
+  const printed = formatted.slice(0, MAX_PRINTED_ADDRESSES).join(",");
+  const omittedCount = formatted.length - MAX_PRINTED_ADDRESSES;
+  return omittedCount > 0 ? `${printed} + ${omittedCount} more...` : printed;
 }
 
 export const endpoints: Kind<Endpoints> = {
@@ -103,8 +108,9 @@ export const endpoints: Kind<Endpoints> = {
   storagePath: "services/endpoints",
   listKind: "EndpointsList",
   defaults(object) {
-    for (const subset of subsetsOf(object))
-      for (const port of subset.ports ?? []) if (!port.protocol) port.protocol = "TCP";
+    for (const subset of subsetsOf(object)) {
+      for (const port of subset.ports ?? []) port.protocol ||= "TCP";
+    }
   },
   validate: (object) => validate(object),
   validateUpdate: (object, old) => [

@@ -79,16 +79,31 @@ function warnings(object: PersistentVolume): string[] {
     result.push(
       "spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.",
     );
+
   const terms: NodeSelectorTerm[] = spec.nodeAffinity?.required?.nodeSelectorTerms ?? [];
-  result.push(
-    ...terms.flatMap((term, i) =>
-      warningsForNodeSelectorTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`),
-    ),
+  const affinityWarnings = terms.flatMap((term, i) =>
+    warningsForNodeSelectorTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`),
   );
-  return [
-    ...result,
-    ...DEPRECATED_PLUGINS.filter(([field]) => spec[field]).map(([, printed, text]) => `spec.${printed}: ${text}`),
-  ];
+  const pluginWarnings = DEPRECATED_PLUGINS.filter(([field]) => spec[field]).map(
+    ([, shown, text]) => `spec.${shown}: ${text}`,
+  );
+  return [...result, ...affinityWarnings, ...pluginWarnings];
+}
+
+/**
+ * Defaults `lastPhaseTransitionTime` in a status update. If the phase is unchanged, a missing time becomes the old one.
+ * If the phase changed, a missing or unchanged time becomes the current time.
+ */
+function defaultPhaseTransitionTime(object: PersistentVolume, old: PersistentVolume, now: number): void {
+  object.status ??= {};
+  const { status } = object;
+  const oldTransitionTime = old.status?.lastPhaseTransitionTime;
+  const isTimeMissing = (status.lastPhaseTransitionTime ?? null) === null;
+  if (status.phase === old.status?.phase) {
+    if (isTimeMissing && oldTransitionTime) status.lastPhaseTransitionTime = oldTransitionTime;
+  } else if (isTimeMissing || status.lastPhaseTransitionTime === oldTransitionTime) {
+    status.lastPhaseTransitionTime = formatTime(now);
+  }
 }
 
 export const persistentVolume: Kind<PersistentVolume> = {
@@ -104,19 +119,7 @@ export const persistentVolume: Kind<PersistentVolume> = {
   warnings,
   returnDeletedObject: true,
   status: statusView({
-    prepareForUpdate(object, old, ctx) {
-      object.status ??= {};
-      const { status } = object;
-      const oldTransitionTime = old.status?.lastPhaseTransitionTime;
-      // Default the transition time. If the phase is unchanged, a missing time becomes the old one. If the phase
-      // changed, a missing or unchanged time becomes the current time.
-      const isTimeMissing = (status.lastPhaseTransitionTime ?? null) === null;
-      if (status.phase === old.status?.phase) {
-        if (isTimeMissing && oldTransitionTime) status.lastPhaseTransitionTime = oldTransitionTime;
-      } else if (isTimeMissing || status.lastPhaseTransitionTime === oldTransitionTime) {
-        status.lastPhaseTransitionTime = formatTime(ctx.now);
-      }
-    },
+    prepareForUpdate: (object, old, ctx) => defaultPhaseTransitionTime(object, old, ctx.now),
     validateUpdate: validatePersistentVolumeStatusUpdate,
   }),
   printer: objectPrinter(COLUMNS, (volume) => [

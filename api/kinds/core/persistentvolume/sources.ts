@@ -22,6 +22,12 @@ type PartialVolumeSpec = Partial<PersistentVolumeSpec>;
 
 const requireField = (value: unknown, path: string): FieldError[] => (value ? [] : [required(path)]);
 
+/** Checks that an optional Secret reference has a name and a namespace, without validating their format. */
+function requireSecretRefFields(ref: SecretReference | undefined, path: string): FieldError[] {
+  if (!ref) return [];
+  return [...requireField(ref.name, `${path}.name`), ...requireField(ref.namespace, `${path}.namespace`)];
+}
+
 function validateSecretReference(ref: SecretReference, path: string): FieldError[] {
   return [
     ...(ref.name ? validateDNS1123Subdomain(ref.name, `${path}.name`) : [required(`${path}.name`)]),
@@ -61,9 +67,11 @@ function validateIscsi(source: ISCSIPersistentVolumeSource, name: string, path: 
       "Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.";
     errors.push(invalid(`${path}.targetportal`, source.targetPortal, text));
   }
+
   errors.push(...(source.iqn ? validateIscsiName(source.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]));
   const lun = source.lun ?? 0;
   if (lun < 0 || lun > 255) errors.push(invalid(`${path}.lun`, lun, inclusiveRange(0, 255)));
+
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
     errors.push(required(`${path}.secretRef`));
   if (source.secretRef) errors.push(...requireField(source.secretRef.name, `${path}.secretRef.name`));
@@ -76,19 +84,14 @@ function validateGlusterfs(source: GlusterfsPersistentVolumeSource, path: string
   const fieldPath = `${path}.endpointsNamespace`;
   if (namespace === "")
     return [...errors, invalid(fieldPath, "", "if the endpointnamespace is set, it must be a valid namespace name")];
-  return namespace === undefined
-    ? errors
-    : [...errors, ...nameIsDNSLabel(namespace, false).map((text) => invalid(fieldPath, namespace, text))];
+  if (namespace === undefined) return errors;
+  const isPrefix = false;
+  return [...errors, ...nameIsDNSLabel(namespace, isPrefix).map((text) => invalid(fieldPath, namespace, text))];
 }
 
 const validateCinder = (source: CinderPersistentVolumeSource, path: string): FieldError[] => [
   ...requireField(source.volumeID, `${path}.volumeID`),
-  ...(source.secretRef
-    ? [
-        ...requireField(source.secretRef.name, `${path}.secretRef.name`),
-        ...requireField(source.secretRef.namespace, `${path}.secretRef.namespace`),
-      ]
-    : []),
+  ...requireSecretRefFields(source.secretRef, `${path}.secretRef`),
 ];
 
 const validateAzureFile = (source: AzureFilePersistentVolumeSource, path: string): FieldError[] => [
@@ -103,12 +106,7 @@ function validateStorageOs(source: NonNullable<PartialVolumeSpec["storageos"]>, 
       ? validateDNS1123Label(source.volumeName, `${path}.volumeName`)
       : [required(`${path}.volumeName`)]),
     ...(source.volumeNamespace ? validateDNS1123Label(source.volumeNamespace, `${path}.volumeNamespace`) : []),
-    ...(source.secretRef
-      ? [
-          ...requireField(source.secretRef.name, `${path}.secretRef.name`),
-          ...requireField(source.secretRef.namespace, `${path}.secretRef.namespace`),
-        ]
-      : []),
+    ...requireSecretRefFields(source.secretRef, `${path}.secretRef`),
   ];
 }
 
@@ -124,8 +122,8 @@ interface VolumeSourceRule {
   /** The source's name in the paths of errors from `check`. Defaults to `field`. */
   readonly path?: string;
   /** The source's name in the path of the "more than 1 volume type" error. Defaults to `field`. */
-  readonly extra?: string;
-  check(spec: PartialVolumeSpec, name: string, path: string, root: string): FieldError[];
+  readonly pathIfExtra?: string;
+  check(spec: PartialVolumeSpec, volumeName: string, sourcePath: string, specPath: string): FieldError[];
 }
 
 /** Volume sources in upstream's order. The first source that is set is validated, and any others are errors. */
@@ -134,7 +132,6 @@ const SOURCES: readonly VolumeSourceRule[] = [
   {
     field: "gcePersistentDisk",
     path: "persistentDisk",
-    extra: "gcePersistentDisk",
     check: sharedSourceRule("gcePersistentDisk"),
   },
   { field: "awsElasticBlockStore", check: sharedSourceRule("awsElasticBlockStore") },
@@ -146,7 +143,7 @@ const SOURCES: readonly VolumeSourceRule[] = [
   { field: "nfs", check: sharedSourceRule("nfs") },
   { field: "rbd", check: sharedSourceRule("rbd") },
   { field: "quobyte", check: sharedSourceRule("quobyte") },
-  { field: "cephfs", extra: "cephFS", check: sharedSourceRule("cephfs") },
+  { field: "cephfs", pathIfExtra: "cephFS", check: sharedSourceRule("cephfs") },
   {
     field: "iscsi",
     check: (spec, name, sourcePath) => validateIscsi(spec.iscsi as ISCSIPersistentVolumeSource, name, sourcePath),
@@ -190,16 +187,18 @@ export const SOURCE_FIELDS = SOURCES.map((rule) => rule.field);
 /** Validates the volume source of the spec at `root`. The volume's `name` counts toward an iSCSI length limit. */
 export function validateSources(spec: PartialVolumeSpec, name: string, root = "spec"): FieldError[] {
   const errors: FieldError[] = [];
-  let count = 0;
+  let hasSource = false;
   for (const source of SOURCES) {
     if (!spec[source.field]) continue;
     // Upstream never reports a flex volume as an additional source.
-    if (count > 0 && source.field !== "flexVolume")
-      errors.push(forbidden(`${root}.${source.extra ?? source.field}`, "may not specify more than 1 volume type"));
-    else {
-      count++;
+    if (hasSource && source.field !== "flexVolume") {
+      errors.push(
+        forbidden(`${root}.${source.pathIfExtra ?? source.field}`, "may not specify more than 1 volume type"),
+      );
+    } else {
+      hasSource = true;
       errors.push(...source.check(spec, name, `${root}.${source.path ?? source.field}`, root));
     }
   }
-  return count === 0 ? [...errors, required(root, "must specify a volume type")] : errors;
+  return hasSource ? errors : [required(root, "must specify a volume type")];
 }

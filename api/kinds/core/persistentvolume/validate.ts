@@ -55,6 +55,7 @@ function validateCapacity(resources: Record<string, string> | undefined): FieldE
       : null;
     errors.push(notSupported("spec.capacity", badValue, ["storage"]));
   }
+
   for (const [name, quantity] of entries) {
     const path = `spec.capacity[${name}]`;
     const integer = int64Value(String(quantity), 0);
@@ -78,13 +79,17 @@ function validateNodeAffinity(
 ): FieldError[] {
   if (!affinity) return [];
   if (!affinity.required) return [required("spec.nodeAffinity.required", "must specify required node constraints")];
-  return validateNodeSelector(affinity.required, hasInvalidValues(old), "spec.nodeAffinity.required");
+  const allowsInvalidValues = hasInvalidValues(old);
+  return validateNodeSelector(affinity.required, allowsInvalidValues, "spec.nodeAffinity.required");
 }
 
 function validateAccessModes(modes: readonly string[], path: string): FieldError[] {
   const errors: FieldError[] = modes.length > 0 ? [] : [required(path)];
-  for (const mode of modes) if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(path, mode, ACCESS_MODES));
-  if (modes.includes("ReadWriteOncePod") && modes.some((m) => m !== "ReadWriteOncePod" && ACCESS_MODES.includes(m)))
+  for (const mode of modes) {
+    if (!ACCESS_MODES.includes(mode)) errors.push(notSupported(path, mode, ACCESS_MODES));
+  }
+  const hasOtherMode = modes.some((mode) => mode !== "ReadWriteOncePod" && ACCESS_MODES.includes(mode));
+  if (modes.includes("ReadWriteOncePod") && hasOtherMode)
     errors.push(forbidden(path, "may not use ReadWriteOncePod with other access modes"));
   return errors;
 }
@@ -122,6 +127,16 @@ const recyclesRoot = (spec: Partial<PersistentVolumeSpec>): boolean =>
   spec.hostPath != null &&
   posix.normalize(spec.hostPath.path || ".") === "/";
 
+function validateAttributesClass(spec: Partial<PersistentVolumeSpec>): FieldError[] {
+  const name = spec.volumeAttributesClassName;
+  if (name == null) return [];
+  const path = "spec.volumeAttributesClassName";
+  const errors = name === "" ? [required(path, "an empty string is disallowed")] : validateDNS1123Subdomain(name, path);
+  return spec.csi
+    ? errors
+    : [...errors, required("spec.csi", "has to be specified when using volumeAttributesClassName")];
+}
+
 /** Validates a PersistentVolume's spec. `old` is used only to relax rules that the stored volume already violates. */
 function validateSpec(object: PersistentVolume, old?: PersistentVolume): FieldError[] {
   const spec = object.spec ?? {};
@@ -135,21 +150,10 @@ function validateSpec(object: PersistentVolume, old?: PersistentVolume): FieldEr
     ...validateSources(spec, object.metadata.name ?? ""),
   );
   if (recyclesRoot(spec)) errors.push(forbidden("spec.persistentVolumeReclaimPolicy", RECYCLES_ROOT));
-  const validateClassName = (value: string, path: string): FieldError[] => validateDNS1123Subdomain(value, path);
-  if (spec.storageClassName) errors.push(...validateClassName(spec.storageClassName, "spec.storageClassName"));
+  if (spec.storageClassName) errors.push(...validateDNS1123Subdomain(spec.storageClassName, "spec.storageClassName"));
   if (typeof spec.volumeMode === "string" && !VOLUME_MODES.includes(spec.volumeMode))
     errors.push(notSupported("spec.volumeMode", spec.volumeMode, VOLUME_MODES));
-  const attributesClass = spec.volumeAttributesClassName ?? null;
-  if (attributesClass === null) return errors;
-  const path = "spec.volumeAttributesClassName";
-  errors.push(
-    ...(attributesClass === ""
-      ? [required(path, "an empty string is disallowed")]
-      : validateClassName(attributesClass, path)),
-  );
-  return spec.csi
-    ? errors
-    : [...errors, required("spec.csi", "has to be specified when using volumeAttributesClassName")];
+  return [...errors, ...validateAttributesClass(spec)];
 }
 
 function validateMountOptions(object: PersistentVolume): FieldError[] {
@@ -190,6 +194,23 @@ function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeA
   return internalEqual("*VolumeNodeAffinity", affinity, renamed);
 }
 
+function validateSourceUnchanged(object: PersistentVolume, old: PersistentVolume, release: Release): FieldError[] {
+  const spec = structuredClone(object.spec ?? {});
+  // `controllerExpandSecretRef` may be added to an existing volume, so leave a new one out of the immutability check.
+  if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;
+  if (internalEqual("PersistentVolumeSpec", sourceOf(spec), sourceOf(old.spec))) return [];
+
+  const indent = " ";
+  const before = goJson(internalSource(old.spec, release), indent);
+  const after = goJson(internalSource(spec, release), indent);
+  return [
+    forbidden(
+      "spec.persistentvolumesource",
+      `spec.persistentvolumesource is immutable after creation\n${unifiedDiff(before, after)}`,
+    ),
+  ];
+}
+
 export function validatePersistentVolumeUpdate(
   object: PersistentVolume,
   old: PersistentVolume,
@@ -201,19 +222,9 @@ export function validatePersistentVolumeUpdate(
   ];
   // Upstream validates the object twice during an update, so its errors appear twice.
   const errors = [...objectErrors, ...validateMountOptions(object), ...objectErrors];
-  const spec = structuredClone(object.spec ?? {});
-  // `controllerExpandSecretRef` may be added to an existing volume, so leave a new one out of the immutability check.
-  if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;
-  if (!internalEqual("PersistentVolumeSpec", sourceOf(spec), sourceOf(old.spec))) {
-    const before = goJson(internalSource(old.spec, release), " ");
-    const after = goJson(internalSource(spec, release), " ");
-    errors.push(
-      forbidden(
-        "spec.persistentvolumesource",
-        `spec.persistentvolumesource is immutable after creation\n${unifiedDiff(before, after)}`,
-      ),
-    );
-  }
+
+  const spec = object.spec ?? {};
+  errors.push(...validateSourceUnchanged(object, old, release));
   errors.push(...validateImmutableType(spec.volumeMode, old.spec?.volumeMode, "volumeMode"));
   if (old.spec?.nodeAffinity && !sameAffinity(spec.nodeAffinity, old.spec.nodeAffinity))
     errors.push(
@@ -223,7 +234,7 @@ export function validatePersistentVolumeUpdate(
         `${FIELD_IS_IMMUTABLE}, except for updating from beta label to GA`,
       ),
     );
-  if ((old.spec?.volumeAttributesClassName ?? null) !== null && (spec.volumeAttributesClassName ?? null) === null)
+  if (old.spec?.volumeAttributesClassName != null && spec.volumeAttributesClassName == null)
     errors.push(forbidden("spec.volumeAttributesClassName", "update from non-nil value to nil is forbidden"));
   return errors;
 }

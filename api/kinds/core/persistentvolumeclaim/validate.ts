@@ -40,7 +40,7 @@ export const validateClaim = (object: PersistentVolumeClaim): FieldError[] =>
 function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const oldAnnotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
   const newAnnotation = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const wasFieldUnset = (old.spec?.storageClassName ?? null) === null;
+  const wasFieldUnset = old.spec?.storageClassName == null;
   return (
     oldAnnotation !== undefined &&
     wasFieldUnset &&
@@ -52,46 +52,60 @@ function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolum
 /** Whether an update assigns a StorageClass to a claim that had none, as retroactive defaulting does. */
 function assignsFirstClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const annotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const newClass = object.spec?.storageClassName ?? null;
-  return (
-    newClass !== null &&
-    (old.spec?.storageClassName ?? null) === null &&
-    (annotation === undefined || annotation === newClass)
-  );
+  const newClass = object.spec?.storageClassName;
+  if (newClass == null || old.spec?.storageClassName != null) return false;
+  return annotation === undefined || annotation === newClass;
 }
 
-/** Returns both specs with the permitted changes removed, so that they can be compared for equality. Also returns an error if the storage class annotation has changed. */
-function withoutPermittedChanges(
-  object: PersistentVolumeClaim,
-  old: PersistentVolumeClaim,
-): { spec: PersistentVolumeClaim["spec"]; before: PersistentVolumeClaim["spec"]; errors: FieldError[] } {
+/** Checks that the legacy storage class annotation is unchanged, unless the class is moving into the spec. */
+function validateClassAnnotationChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+  if (movesFromAnnotation(object, old)) return [];
+  const newClass = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
+  const oldClass = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
+  if (newClass === oldClass) return [];
+  return [invalid(`metadata.annotations.${STORAGE_CLASS_ANNOTATION}`, newClass, FIELD_IS_IMMUTABLE)];
+}
+
+/**
+ * Checks that the spec has only permitted changes. These are undone in copies of both specs, which must then be equal.
+ */
+function validateSpecChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const spec = structuredClone(object.spec ?? {});
   const before = structuredClone(old.spec ?? {});
-  const errors: FieldError[] = [];
   if (!before.volumeName) before.volumeName = spec.volumeName;
   if (movesFromAnnotation(object, old)) delete spec.storageClassName;
-  else {
-    const newClass = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
-    const oldClass = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
-    if (newClass !== oldClass)
-      errors.push(invalid(`metadata.annotations.${STORAGE_CLASS_ANNOTATION}`, newClass, FIELD_IS_IMMUTABLE));
-    if (assignsFirstClass(object, old)) spec.storageClassName = before.storageClassName;
-  }
+  else if (assignsFirstClass(object, old)) spec.storageClassName = before.storageClassName;
   if (object.status?.phase === "Bound") {
     if (spec.resources?.requests) spec.resources.requests.storage = before.resources?.requests?.storage ?? "0";
     spec.volumeAttributesClassName = before.volumeAttributesClassName;
   }
-  return { spec, before, errors };
+
+  if (internalEqual(SPEC, spec, before)) return [];
+  const text =
+    "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
+  return [forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`)];
+}
+
+const requestedSize = (claim: PersistentVolumeClaim): string => String(claim.spec?.resources?.requests?.storage ?? "0");
+
+/**
+ * The request may be reduced to recover from a failed expansion, but it must stay above the volume's current capacity.
+ */
+function validateSizeChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
+  const size = requestedSize(object);
+  const isReduced = compareQuantity(size, requestedSize(old)) < 0;
+  const capacity = String(old.status?.capacity?.storage ?? "0");
+  if (isReduced && compareQuantity(size, capacity) <= 0)
+    return [forbidden(STORAGE, "field can not be less than status.capacity")];
+  return [];
 }
 
 function validateAttributesClassChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const path = "spec.volumeAttributesClassName";
   const newClass = object.spec?.volumeAttributesClassName ?? null;
-  if (
-    newClass === (old.spec?.volumeAttributesClassName ?? null) ||
-    (old.status?.currentVolumeAttributesClassName ?? null) === null
-  )
-    return [];
+  const oldClass = old.spec?.volumeAttributesClassName ?? null;
+  const hasCurrentClass = old.status?.currentVolumeAttributesClassName != null;
+  if (newClass === oldClass || !hasCurrentClass) return [];
   if (newClass === null)
     return [forbidden(path, "update to nil is forbidden when status.currentVolumeAttributesClassName is not nil")];
   return newClass === ""
@@ -100,29 +114,13 @@ function validateAttributesClassChange(object: PersistentVolumeClaim, old: Persi
 }
 
 export function validateClaimUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
-  const allErrors = [
+  return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateClaimSpec(object.spec ?? {}, "spec", claimOptions(old.spec ?? {})),
-  ];
-  const { spec, before, errors } = withoutPermittedChanges(object, old);
-  allErrors.push(...errors);
-  if (!internalEqual(SPEC, spec, before)) {
-    const text =
-      "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims";
-    allErrors.push(forbidden("spec", `${text}\n${internalDiff(SPEC, before, spec)}`));
-  }
-  const requestedSize = (claim: PersistentVolumeClaim): string =>
-    String(claim.spec?.resources?.requests?.storage ?? "0");
-  // The request may be reduced to recover from a failed expansion, but it must stay above the volume's current
-  // capacity.
-  if (
-    compareQuantity(requestedSize(object), requestedSize(old)) < 0 &&
-    compareQuantity(requestedSize(object), String(old.status?.capacity?.storage ?? "0")) <= 0
-  )
-    allErrors.push(forbidden(STORAGE, "field can not be less than status.capacity"));
-  return [
-    ...allErrors,
+    ...validateClassAnnotationChange(object, old),
+    ...validateSpecChange(object, old),
+    ...validateSizeChange(object, old),
     ...validateImmutableType(object.spec?.volumeMode, old.spec?.volumeMode, "volumeMode"),
     ...validateAttributesClassChange(object, old),
   ];
@@ -139,10 +137,20 @@ function validateResourceKey(name: string, path: string): FieldError[] {
 const validateNotNegative = (quantity: string, path: string): FieldError[] =>
   int64Value(quantity, 0) < 0 ? [invalid(path, int64Value(quantity, 0), "must be a valid resource quantity")] : [];
 
+function validateAllocatedResource(name: string, quantity: string): FieldError[] {
+  const path = "status.allocatedResources";
+  const keyErrors = validateResourceKey(name, path);
+  if (keyErrors.length > 0) return keyErrors;
+  const signErrors = validateNotNegative(quantity, `${path}[${name}]`);
+  if (signErrors.length > 0) return signErrors;
+  return validateAmount("storage", quantity, `${path}[${name}]`);
+}
+
 export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
   if (!object.metadata.resourceVersion) errors.push(required("resourceVersion"));
   if (!object.spec?.accessModes?.length) errors.push(required("Spec.accessModes"));
+
   const status = object.status ?? {};
   for (const [name, quantity] of sortedAmounts(status.capacity))
     errors.push(...validateNotNegative(quantity, `status.capacity[${name}]`));
@@ -152,10 +160,7 @@ export function validateClaimStatusUpdate(object: PersistentVolumeClaim, old: Pe
     if (!RESIZE_STATUSES.includes(value)) errors.push(notSupported(statusesPath, name, [...RESIZE_STATUSES].sort()));
   }
   for (const [name, quantity] of sortedAmounts(status.allocatedResources)) {
-    const path = "status.allocatedResources";
-    const keyErrors = validateResourceKey(name, path);
-    const entryErrors = keyErrors.length > 0 ? keyErrors : validateNotNegative(quantity, `${path}[${name}]`);
-    errors.push(...(entryErrors.length > 0 ? entryErrors : validateAmount("storage", quantity, `${path}[${name}]`)));
+    errors.push(...validateAllocatedResource(name, quantity));
   }
   return errors;
 }

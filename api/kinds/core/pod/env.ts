@@ -73,6 +73,8 @@ export function validateObjectFieldSelector(
     invalid(`${path}.fieldPath`, text, `error converting fieldPath: ${reason}`),
   ];
   if (ref.apiVersion !== "v1") return conversionError(`unsupported pod version: ${ref.apiVersion}`);
+
+  // Matches a path with a subscript, such as `metadata.labels['app']`.
   const subscripted = /^(.+?)\['(.*)'\]$/s.exec(text);
   if (subscripted) {
     const [, base, key = ""] = subscripted;
@@ -80,6 +82,8 @@ export function validateObjectFieldSelector(
     if (base === "metadata.labels") return validateQualifiedName(key, path);
     return conversionError(`field label does not support subscript: ${text}`);
   }
+
+  // `spec.host` is an old name of `spec.nodeName`.
   const converted = text === "spec.host" ? "spec.nodeName" : text;
   if (!CONVERTIBLE.has(converted)) return conversionError(`field label not supported: ${text}`);
   return allowed.includes(converted) ? [] : [notSupportedText(`${path}.fieldPath`, converted, allowed)];
@@ -88,20 +92,16 @@ export function validateObjectFieldSelector(
 function validateDivisor(resource: string, divisor: string | undefined, path: string): FieldError[] {
   const value = divisor === undefined ? "0" : canonicalQuantity(String(divisor));
   if (value === "0") return [];
+
+  const requireDivisor = (allowed: readonly string[], allowedText: string, description: string): FieldError[] => {
+    if (allowed.includes(value)) return [];
+    const message = `only divisor's values ${allowedText} are supported with the ${description} resource`;
+    return [invalid(`${path}.divisor`, resource, message)];
+  };
   const validateByteDivisor = (description: string): FieldError[] =>
-    BYTE_DIVISORS.includes(value)
-      ? []
-      : [
-          invalid(
-            `${path}.divisor`,
-            resource,
-            `only divisor's values 1, 1k, 1M, 1G, 1T, 1P, 1E, 1Ki, 1Mi, 1Gi, 1Ti, 1Pi, 1Ei are supported with the ${description} resource`,
-          ),
-        ];
-  if (/^(limits|requests)\.cpu$/.test(resource))
-    return value === "1m" || value === "1"
-      ? []
-      : [invalid(`${path}.divisor`, resource, "only divisor's values 1m and 1 are supported with the cpu resource")];
+    requireDivisor(BYTE_DIVISORS, BYTE_DIVISORS.join(", "), description);
+
+  if (/^(limits|requests)\.cpu$/.test(resource)) return requireDivisor(["1m", "1"], "1m and 1", "cpu");
   if (/^(limits|requests)\.memory$/.test(resource)) return validateByteDivisor("memory");
   if (/^(limits|requests)\.ephemeral-storage$/.test(resource)) return validateByteDivisor("local ephemeral storage");
   return /^(limits|requests)\.hugepages-/.test(resource) ? validateByteDivisor("hugepages") : [];
@@ -151,6 +151,7 @@ function validateValueFrom(source: EnvVarSource, value: string | undefined, path
   if (source.configMapKeyRef) errors.push(...validateKeySelector(source.configMapKeyRef, `${path}.configMapKeyRef`));
   if (source.secretKeyRef) errors.push(...validateKeySelector(source.secretKeyRef, `${path}.secretKeyRef`));
   if (source.fileKeyRef) errors.push(...validateFileKeyRef(source.fileKeyRef, `${path}.fileKeyRef`));
+
   const count = [
     source.fieldRef,
     source.resourceFieldRef,
@@ -181,6 +182,12 @@ export function validateEnv(vars: readonly EnvVar[] | undefined, path: string): 
   return errors;
 }
 
+function validateEnvFromName(name: string, path: string): FieldError[] {
+  if (name === "") return [required(path)];
+  const isPrefix = true;
+  return nameIsDNSSubdomain(name, isPrefix).map((text) => invalid(path, name, text));
+}
+
 export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, path: string): FieldError[] {
   return (sources ?? []).flatMap((source, i) => {
     const itemPath = `${path}[${i}]`;
@@ -189,11 +196,7 @@ export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, p
       : [];
     const refs = (["configMapRef", "secretRef"] as const).filter((field) => source[field]);
     for (const field of refs) {
-      const name = source[field]?.name ?? "";
-      if (name === "") errors.push(required(`${itemPath}.${field}.name`));
-      else
-        for (const text of nameIsDNSSubdomain(name, true))
-          errors.push(invalid(`${itemPath}.${field}.name`, name, text));
+      errors.push(...validateEnvFromName(source[field]?.name ?? "", `${itemPath}.${field}.name`));
     }
     // Upstream's error names the list, not the item.
     if (refs.length === 0) errors.push(invalid(path, "", "must specify one of: `configMapRef` or `secretRef`"));
@@ -206,7 +209,7 @@ export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, p
 export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldError[] {
   const errors: FieldError[] = [];
   let volumes: Map<string, Volume> | undefined;
-  for (const [container, containerPath] of visitContainers(spec, path, (item) => item.env))
+  for (const [container, containerPath] of visitContainers(spec, path, (item) => item.env)) {
     for (const [i, envVar] of container.env?.entries() ?? []) {
       const ref = envVar.valueFrom?.fileKeyRef;
       if (!ref) continue;
@@ -217,5 +220,6 @@ export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldErr
       if (!volume) errors.push(notFound(field, name));
       else if (!volume.emptyDir) errors.push(invalid(field, name, "referenced volume must be of type emptyDir"));
     }
+  }
   return errors;
 }

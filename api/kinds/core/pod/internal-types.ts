@@ -10,6 +10,7 @@ import { bareName, mustStruct, structFact, type TypeRef } from "../../schema/ind
 
 export interface InternalField {
   readonly goName: string;
+  /** The field's name in JSON. */
   readonly json: string;
   /**
    * The field's type code:
@@ -76,29 +77,34 @@ const ALIGNED_TYPES = [
   "Volume",
 ];
 
-/** Returns the fields of an internal type, by its Go name. Without a release, returns the fields of all versions. */
-export function internalFields(type: string, release?: Release): readonly InternalField[] {
-  const customLayout = INTERNAL_TYPES[type];
-  if (
-    customLayout === undefined ||
-    (ALIGNED_TYPES.includes(type) && (release?.features.InternalTypesMatchV1 ?? true))
-  ) {
-    const group = GROUPS.find((name) => structFact(`io.k8s.api.${name}.v1.${type}`));
-    const struct = `io.k8s.api.${group}.v1.${type}`;
-    const { fields, gvk } = mustStruct(struct);
-    const absent = release && fieldsAbsentFromStructs(release)[struct];
-    // Leave out kind and apiVersion, because the conversion to an internal type clears them.
-    const isTypeMeta = (name: string): boolean => gvk !== undefined && (name === "kind" || name === "apiVersion");
-    return fields
-      .filter(({ name }) => !absent?.includes(name) && !isTypeMeta(name))
-      .map(({ go, name, type: ref, pointer }) =>
-        name === "metadata"
-          ? { goName: "~", json: "", type: "" }
-          : { goName: go, json: name, type: toTypeCode(ref, pointer) },
-      );
-  }
+function fieldsOfV1Type(type: string, release: Release | undefined): InternalField[] {
+  const group = GROUPS.find((name) => structFact(`io.k8s.api.${name}.v1.${type}`));
+  const struct = `io.k8s.api.${group}.v1.${type}`;
+  const { fields, gvk } = mustStruct(struct);
+  const absent = release && fieldsAbsentFromStructs(release)[struct];
+  // Leave out kind and apiVersion, because the conversion to an internal type clears them.
+  const isTypeMeta = (name: string): boolean => gvk !== undefined && (name === "kind" || name === "apiVersion");
+  return fields
+    .filter(({ name }) => !absent?.includes(name) && !isTypeMeta(name))
+    .map(({ go, name, type: ref, pointer }) =>
+      name === "metadata"
+        ? { goName: "~", json: "", type: "" }
+        : { goName: go, json: name, type: toTypeCode(ref, pointer) },
+    );
+}
+
+/** Parses an entry of `INTERNAL_TYPES`. */
+function parseLayout(customLayout: string): InternalField[] {
   return customLayout.split(" ").map((part) => {
     const [goName = "", json = "", typeCode = ""] = part.split(":");
     return { goName, json: json || goName.charAt(0).toLowerCase() + goName.slice(1), type: typeCode };
   });
+}
+
+/** Returns the fields of an internal type, by its Go name. Without a release, returns the fields of all versions. */
+export function internalFields(type: string, release?: Release): readonly InternalField[] {
+  const customLayout = INTERNAL_TYPES[type];
+  if (customLayout === undefined) return fieldsOfV1Type(type, release);
+  const matchesV1 = ALIGNED_TYPES.includes(type) && (release?.features.InternalTypesMatchV1 ?? true);
+  return matchesV1 ? fieldsOfV1Type(type, release) : parseLayout(customLayout);
 }

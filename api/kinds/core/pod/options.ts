@@ -6,7 +6,7 @@
 import { isValidLabelValue } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import type { Release } from "../../releases/types.js";
-import type { Affinity, PodAffinityTerm, PodSpec } from "../../schema/api/core.v1.js";
+import type { Affinity, PodAffinityTerm, PodSpec, VolumeProjection } from "../../schema/api/core.v1.js";
 import { validateLabelSelector } from "../../validation/metadata.js";
 import { isHugePageDivisible, isHugePageName } from "./resources.js";
 import { validateMatchLabelKeys } from "./scheduling.js";
@@ -15,6 +15,9 @@ import { isSidecar, visitContainers } from "./visit.js";
 export type PodValidationOptions = Readonly<ReturnType<typeof podValidationOptions>>;
 
 export const DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
+
+/** The field path for calls whose paths are never shown. */
+const NO_PATH = "";
 
 /**
  * Whether the deletion cost is a decimal int32 without plus sign and leading zeros. Source:
@@ -51,10 +54,10 @@ export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" |
 
 const usesVolumeDevicesWithUserNamespace = (spec: PodSpec): boolean =>
   spec.hostUsers === false &&
-  visitContainers(spec, "").some(([container]) => (container.volumeDevices?.length ?? 0) > 0);
+  visitContainers(spec, NO_PATH).some(([container]) => (container.volumeDevices?.length ?? 0) > 0);
 
 const usesSysAdminWithoutEscalation = (spec: PodSpec): boolean =>
-  visitContainers(spec, "").some(
+  visitContainers(spec, NO_PATH).some(
     ([{ securityContext }]) =>
       !securityContext?.allowPrivilegeEscalation && securityContext?.capabilities?.add?.includes("CAP_SYS_ADMIN"),
   );
@@ -63,10 +66,28 @@ function usesIndivisibleHugePages(spec: PodSpec): boolean {
   const hasInvalidEntry = (list: Readonly<Record<string, string>> | undefined) =>
     Object.entries(list ?? {}).some(([name, value]) => isHugePageName(name) && !isHugePageDivisible(name, value));
   return (
-    visitContainers(spec, "").some(
+    visitContainers(spec, NO_PATH).some(
       ([container]) => hasInvalidEntry(container.resources?.limits) || hasInvalidEntry(container.resources?.requests),
     ) || hasInvalidEntry(spec.overhead)
   );
+}
+
+function isInvalidSelector(selector: PodAffinityTerm["labelSelector"]): boolean {
+  const strictOptions = {};
+  return validateLabelSelector(selector, strictOptions, NO_PATH).length > 0;
+}
+
+function hasInvalidRequiredNodeAffinityValue(affinity: Affinity | undefined): boolean {
+  const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  return terms
+    .flatMap((term) => term.matchExpressions ?? [])
+    .flatMap((requirement) => requirement.values ?? [])
+    .some((value) => isValidLabelValue(value).length > 0);
+}
+
+function hasNonLocalTokenPath({ serviceAccountToken }: VolumeProjection): boolean {
+  const path = serviceAccountToken?.path ?? "";
+  return path.startsWith("/") || path.split("/").includes("..") || path.startsWith("..");
 }
 
 /**
@@ -79,7 +100,6 @@ export function podValidationOptions(
   old?: PodSpec,
   oldMeta?: ObjectMeta,
 ) {
-  const strictOptions = {};
   const oldAffinityTerms = affinityTerms(old?.affinity);
   const oldSpreadConstraints = old?.topologySpreadConstraints ?? [];
   return {
@@ -91,30 +111,15 @@ export function podValidationOptions(
       : !resourceIsPod,
     allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
     allowInvalidLabelValueInSelector: oldAffinityTerms.some(
-      (term) =>
-        validateLabelSelector(term.labelSelector, strictOptions, "").length +
-          validateLabelSelector(term.namespaceSelector, strictOptions, "").length >
-        0,
+      (term) => isInvalidSelector(term.labelSelector) || isInvalidSelector(term.namespaceSelector),
     ),
-    allowInvalidLabelValueInRequiredNodeAffinity: (
-      old?.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []
-    ).some((term) =>
-      (term.matchExpressions ?? []).some((requirement) =>
-        (requirement.values ?? []).some((value) => isValidLabelValue(value).length > 0),
-      ),
-    ),
-    allowInvalidTopologySpreadConstraintLabelSelector: oldSpreadConstraints.some(
-      (constraint) => validateLabelSelector(constraint.labelSelector, strictOptions, "").length > 0,
+    allowInvalidLabelValueInRequiredNodeAffinity: hasInvalidRequiredNodeAffinityValue(old?.affinity),
+    allowInvalidTopologySpreadConstraintLabelSelector: oldSpreadConstraints.some((constraint) =>
+      isInvalidSelector(constraint.labelSelector),
     ),
     allowIndivisibleHugePagesValues: old !== undefined && usesIndivisibleHugePages(old),
     allowNonLocalProjectedTokenPath: (old?.volumes ?? []).some((volume) =>
-      (volume.projected?.sources ?? []).some((projection) => {
-        const path = projection.serviceAccountToken?.path ?? "";
-        return (
-          projection.serviceAccountToken !== undefined &&
-          (path.startsWith("/") || path.split("/").includes("..") || path.startsWith(".."))
-        );
-      }),
+      volume.projected?.sources?.some(hasNonLocalTokenPath),
     ),
     allowNamespacedSysctlsForHostNetAndHostIPC: (old?.securityContext?.sysctls ?? []).some(
       (sysctl) => hostSysctlConflict(sysctl.name ?? "", old as PodSpec) !== undefined,
@@ -135,7 +140,7 @@ export function podValidationOptions(
     ),
     oldPodViolatesMatchLabelKeysValidation: oldSpreadConstraints.some(
       (constraint) =>
-        validateMatchLabelKeys("", constraint.matchLabelKeys, undefined, constraint.labelSelector).length > 0,
+        validateMatchLabelKeys(NO_PATH, constraint.matchLabelKeys, undefined, constraint.labelSelector).length > 0,
     ),
   };
 }

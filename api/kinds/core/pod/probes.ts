@@ -13,48 +13,64 @@ function validateHTTPGet(http: HTTPGetAction, path: string): FieldError[] {
   errors.push(...validatePortNumOrName(http.port ?? 0, `${path}.port`));
   if (http.scheme !== "HTTP" && http.scheme !== "HTTPS")
     errors.push(notSupported(`${path}.scheme`, http.scheme ?? "", ["HTTP", "HTTPS"]));
-  for (const header of http.httpHeaders ?? [])
-    for (const text of isHTTPHeaderName(header.name ?? ""))
-      errors.push(invalid(`${path}.httpHeaders`, header.name ?? "", text));
+  for (const header of http.httpHeaders ?? []) {
+    const name = header.name ?? "";
+    for (const text of isHTTPHeaderName(name)) errors.push(invalid(`${path}.httpHeaders`, name, text));
+  }
   return errors;
+}
+
+function validateSleep(seconds: number, gracePeriod: number | undefined, path: string): FieldError[] {
+  if (gracePeriod === undefined || (seconds >= 0 && seconds <= gracePeriod)) return [];
+  return [invalid(path, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`)];
+}
+
+type ProbeOrHookHandler = Partial<LifecycleHandler> & Pick<Probe, "grpc">;
+
+/** In upstream's order. */
+const HANDLER_TYPES = ["exec", "httpGet", "tcpSocket", "grpc", "sleep"] as const;
+
+function validateAction(
+  handler: ProbeOrHookHandler,
+  type: (typeof HANDLER_TYPES)[number],
+  gracePeriod: number | undefined,
+  path: string,
+): FieldError[] {
+  switch (type) {
+    case "exec":
+      return handler.exec?.command?.length ? [] : [required(`${path}.command`)];
+    case "httpGet":
+      return validateHTTPGet(handler.httpGet as HTTPGetAction, path);
+    case "tcpSocket":
+    case "grpc":
+      return validatePortNumOrName(handler[type]?.port ?? 0, `${path}.port`);
+    case "sleep":
+      return validateSleep(handler.sleep?.seconds ?? 0, gracePeriod, path);
+  }
 }
 
 /**
  * Checks that exactly one handler is set, and validates it. If several are set, the first in upstream's order is
  * validated and the others are rejected. `gracePeriod` is the pod's grace period, which limits a sleep handler.
  */
-function validateHandler(
-  handler: Partial<LifecycleHandler> & Pick<Probe, "grpc">,
-  gracePeriod: number | undefined,
-  path: string,
-): FieldError[] {
-  const rules: [
-    field: "exec" | "httpGet" | "tcpSocket" | "grpc" | "sleep",
-    check: (handlerPath: string) => FieldError[],
-  ][] = [
-    ["exec", (handlerPath) => (handler.exec?.command?.length ? [] : [required(`${handlerPath}.command`)])],
-    ["httpGet", (handlerPath) => validateHTTPGet(handler.httpGet as HTTPGetAction, handlerPath)],
-    ["tcpSocket", (handlerPath) => validatePortNumOrName(handler.tcpSocket?.port ?? 0, `${handlerPath}.port`)],
-    ["grpc", (handlerPath) => validatePortNumOrName(handler.grpc?.port ?? 0, `${handlerPath}.port`)],
-    [
-      "sleep",
-      (path) => {
-        const seconds = handler.sleep?.seconds ?? 0;
-        if (gracePeriod === undefined || (seconds >= 0 && seconds <= gracePeriod)) return [];
-        return [
-          invalid(path, seconds, `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`),
-        ];
-      },
-    ],
+function validateHandler(handler: ProbeOrHookHandler, gracePeriod: number | undefined, path: string): FieldError[] {
+  const [firstType, ...extraTypes] = HANDLER_TYPES.filter((type) => handler[type] != null);
+  if (!firstType) return [required(path, "must specify a handler type")];
+  return [
+    ...validateAction(handler, firstType, gracePeriod, `${path}.${firstType}`),
+    ...extraTypes.map((type) => forbidden(`${path}.${type}`, "may not specify more than 1 handler type")),
   ];
-  const presentHandlers = rules.filter(([field]) => handler[field] !== undefined && handler[field] !== null);
-  if (presentHandlers.length === 0) return [required(path, "must specify a handler type")];
-  return presentHandlers.flatMap(([field, check], i) =>
-    i === 0 ? check(`${path}.${field}`) : [forbidden(`${path}.${field}`, "may not specify more than 1 handler type")],
-  );
 }
 
 type ProbeKind = "livenessProbe" | "readinessProbe" | "startupProbe";
+
+const NONNEGATIVE_PROBE_FIELDS = [
+  "initialDelaySeconds",
+  "timeoutSeconds",
+  "periodSeconds",
+  "successThreshold",
+  "failureThreshold",
+] as const;
 
 /** Validates one probe of the container at `path`. */
 export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: string): FieldError[] {
@@ -62,24 +78,19 @@ export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: s
   const fieldPath = `${path}.${kind}`;
   // Probes have no sleep handler, so they need no grace period.
   const errors = validateHandler(probe, undefined, fieldPath);
-  for (const field of [
-    "initialDelaySeconds",
-    "timeoutSeconds",
-    "periodSeconds",
-    "successThreshold",
-    "failureThreshold",
-  ] as const)
+  for (const field of NONNEGATIVE_PROBE_FIELDS)
     errors.push(...validateNonnegative(probe[field] ?? 0, `${fieldPath}.${field}`));
+
   const gracePeriod = probe.terminationGracePeriodSeconds;
-  if (gracePeriod !== undefined && gracePeriod <= 0)
-    errors.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, gracePeriod, "must be greater than 0"));
-  if (kind === "readinessProbe") {
-    if (gracePeriod !== undefined)
-      errors.push(
-        invalid(`${fieldPath}.terminationGracePeriodSeconds`, gracePeriod, "must not be set for readinessProbes"),
-      );
-  } else if ((probe.successThreshold ?? 0) !== 1)
-    errors.push(invalid(`${fieldPath}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
+  if (gracePeriod !== undefined) {
+    const gracePath = `${fieldPath}.terminationGracePeriodSeconds`;
+    if (gracePeriod <= 0) errors.push(invalid(gracePath, gracePeriod, "must be greater than 0"));
+    if (kind === "readinessProbe") errors.push(invalid(gracePath, gracePeriod, "must not be set for readinessProbes"));
+  }
+
+  const successThreshold = probe.successThreshold ?? 0;
+  if (kind !== "readinessProbe" && successThreshold !== 1)
+    errors.push(invalid(`${fieldPath}.successThreshold`, successThreshold, "must be 1"));
   return errors;
 }
 

@@ -36,14 +36,17 @@ function requireString(value: JqJson, errorSuffix: string): string {
   if (typeof value !== "string") throw new JqError(`${describeValue(value)} ${errorSuffix}`);
   return value;
 }
+
 function requireNumber(value: JqJson): number {
   if (typeof value !== "number") throw new JqError(`${describeValue(value)} number required`);
   return value;
 }
+
 function requireArray(value: JqJson, errorSuffix: string): readonly JqJson[] {
   if (!isArray(value)) throw new JqError(`${describeValue(value)} ${errorSuffix}`);
   return value;
 }
+
 const mathBuiltin =
   (calculate: (value: number) => number): JqBuiltin =>
   (value) =>
@@ -58,7 +61,7 @@ function length(value: JqJson): JqJson {
   throw new JqError(`${describeValue(value)} has no length`);
 }
 
-function keys(value: JqJson, sorted: boolean): JqJson {
+function keys(value: JqJson, { sorted }: { sorted: boolean }): JqJson {
   if (isArray(value)) return value.map((_, i) => i);
   if (isObject(value)) return keysOf(value, sorted);
   throw new JqError(`${describeValue(value)} has no keys`);
@@ -111,7 +114,7 @@ const flattened = (value: readonly JqJson[], depth: number): JqJson[] =>
   value.flatMap((item) => (isArray(item) && depth > 0 ? flattened(item, depth - 1) : [item]));
 
 /** Pairs items with their keys from `sortKeys`, and sorts the pairs by key. */
-function sortByKeys(value: JqJson, sortKeys: JqJson): [JqJson, JqJson][] {
+function sortByKeys(value: JqJson, sortKeys: JqJson): [item: JqJson, key: JqJson][] {
   const items = requireArray(value, "cannot be sorted, as it is not an array");
   return items
     .map((item, i): [JqJson, JqJson] => [item, (sortKeys as readonly JqJson[])[i]])
@@ -133,15 +136,19 @@ function groupBy(value: JqJson, sortKeys: JqJson): JqJson {
 function indices(value: JqJson, part: JqJson): JqJson {
   if (value === null) return null;
   if (typeof value === "string" && typeof part === "string") {
+    if (part === "") return [];
     const found: number[] = [];
-    for (let at = value.indexOf(part); at >= 0 && part !== ""; at = value.indexOf(part, at + 1))
+    for (let at = value.indexOf(part); at >= 0; at = value.indexOf(part, at + 1)) {
       found.push(Buffer.byteLength(value.slice(0, at)));
+    }
     return found;
   }
   if (isArray(value) && !isArray(part)) return value.flatMap((item, i) => (compare(item, part) === 0 ? [i] : []));
+  // In jq, indexing an array with another array returns the positions of that subarray.
   return getKey(value, part);
 }
 
+/** Converts a time such as `2024-01-31T12:00:00Z` to seconds since the Unix epoch. */
 const parseIsoDate = (value: JqJson): number => {
   const source = requireString(value, "strptime/1 requires string inputs and arguments");
   const ms = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/.test(source) ? Date.parse(source) : Number.NaN;
@@ -172,8 +179,8 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   },
   "length/0": length,
   "utf8bytelength/0": (value) => Buffer.byteLength(requireString(value, "only strings have UTF-8 byte length")),
-  "keys/0": (value) => keys(value, true),
-  "keys_unsorted/0": (value) => keys(value, false),
+  "keys/0": (value) => keys(value, { sorted: true }),
+  "keys_unsorted/0": (value) => keys(value, { sorted: false }),
   "has/1": has,
   "contains/1": contains,
   "type/0": (value) => typeOf(value),
@@ -181,6 +188,8 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "tojson/0": (value) => stringifyJson(value),
   "fromjson/0": fromJson,
   "tonumber/0": toNumber,
+
+  // Numbers
   "floor/0": mathBuiltin(Math.floor),
   "ceil/0": mathBuiltin(Math.ceil),
   "round/0": mathBuiltin((value) => Math.sign(value) * Math.round(Math.abs(value))),
@@ -196,6 +205,8 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "nan/0": () => Number.NaN,
   "isinfinite/0": (value) => Math.abs(requireNumber(value)) === Number.POSITIVE_INFINITY,
   "isnan/0": (value) => Number.isNaN(requireNumber(value)),
+
+  // Arrays
   "sort/0": (value) => [...requireArray(value, "cannot be sorted, as it is not an array")].sort(compare),
   "sorted_by/1": (value, by) => sortByKeys(value, by).map(([item]) => item),
   "grouped_by/1": groupBy,
@@ -207,10 +218,11 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "flatten/1": (value, depth) => flattened(requireArray(value, "cannot be flattened"), requireNumber(depth)),
   "transpose/0": (value) => {
     const rows = requireArray(value, "cannot be transposed") as readonly (readonly JqJson[])[];
-    return Array.from({ length: Math.max(0, ...rows.map((row) => row.length)) }, (_, i) =>
-      rows.map((row) => row[i] ?? null),
-    );
+    const columnCount = Math.max(0, ...rows.map((row) => row.length));
+    return Array.from({ length: columnCount }, (_, column) => rows.map((row) => row[column] ?? null));
   },
+
+  // Strings
   "split/1": (value, separatorValue) => {
     const input = requireString(value, "split input and separator must be strings");
     const separator = requireString(separatorValue, "split input and separator must be strings");
@@ -241,15 +253,21 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "implode/0": (value) => String.fromCodePoint(...(requireArray(value, "implode input must be an array") as number[])),
   "indices/1": indices,
   "matched/3": (value, pattern, flags, isTest) => matches(value, pattern, flags, isTest === true),
+
+  // Paths
   "setpath/2": (value, path, next) =>
     setPath(value, requireArray(path, "Path must be specified as an array") as JqPath, next),
   "delpaths/1": (value, paths) => deletePaths(value, requireArray(paths, "Paths must be specified as an array")),
+
+  // Dates
   "now/0": function () {
     return this.host.now() / 1000;
   },
   "strftime/1": (value, format) =>
     strftime(requireString(format, "strftime/1 requires a string format"), requireNumber(value) * 1000),
   "fromdateiso8601/0": parseIsoDate,
+
+  // The running program
   "input/0": function () {
     const next = this.host.next();
     if (next === undefined) throw new JqError("No more inputs");

@@ -2,6 +2,10 @@
 import { FilterParser } from "./parse.js";
 import type { JqDefinition } from "./tree.js";
 
+/**
+ * `sorted_by`, `grouped_by` and `matched` are not part of jq, but helpers from builtins.ts. If the last argument of
+ * `matched` is true, it returns a boolean instead of the matches.
+ */
 const SOURCE = `
 def map(f): [.[] | f];
 def select(f): if f then . else empty end;

@@ -24,13 +24,16 @@ function fixedByteSets(node: RegexNode): readonly ByteSet[] | undefined {
 
 /** Whether the two expressions can never match at the same position. Only their fixed-length prefixes are compared. */
 function areDisjoint(left: RegexNode, right: RegexNode): boolean {
-  const first = left.kind === "all" ? left.nodes : [left];
-  const second = right.kind === "all" ? right.nodes : [right];
-  for (let i = 0; i < Math.min(first.length, second.length); i++) {
-    const a = fixedByteSets(first[i]);
-    const b = fixedByteSets(second[i]);
-    if (a?.some((set, at) => b?.[at] && !intersects(set, b[at]))) return true;
-    if (!a || !b || a.length !== b.length) return false;
+  const leftParts = left.kind === "all" ? left.nodes : [left];
+  const rightParts = right.kind === "all" ? right.nodes : [right];
+  for (let i = 0; i < Math.min(leftParts.length, rightParts.length); i++) {
+    const leftSets = fixedByteSets(leftParts[i]);
+    const rightSets = fixedByteSets(rightParts[i]);
+    if (!leftSets || !rightSets) return false;
+    const hasDisjointByte = leftSets.some((set, at) => rightSets[at] && !intersects(set, rightSets[at]));
+    if (hasDisjointByte) return true;
+    // After parts of different lengths, the next parts start at different positions and cannot be compared.
+    if (leftSets.length !== rightSets.length) return false;
   }
   return false;
 }
@@ -57,9 +60,12 @@ function countMatchAttempts(node: RegexNode, length: number): number {
   }
   if (node.kind === "all") return node.nodes.reduce((product, child) => product * countMatchAttempts(child, length), 1);
   if (node.kind !== "repeat") return 1;
-  const max = Math.min(node.max, length);
-  // Multiply the number of possible repeat counts by the cost of the worst case, in which the body repeats `max` times.
-  return (max - Math.min(node.min, max) + 1) * countMatchAttempts(node.node, length) ** max;
+
+  const maxRepeats = Math.min(node.max, length);
+  const minRepeats = Math.min(node.min, maxRepeats);
+  const possibleRepeatCounts = maxRepeats - minRepeats + 1;
+  const worstCaseAttempts = countMatchAttempts(node.node, length) ** maxRepeats;
+  return possibleRepeatCounts * worstCaseAttempts;
 }
 
 const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
@@ -71,24 +77,33 @@ const countChainedRepeats = (node: RegexNode): number => {
   return node.kind === "repeat" && node.max === Number.POSITIVE_INFINITY ? 1 : 0;
 };
 
-/** Estimates the longest text that needs at most `max` backtracking attempts. */
-export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number): number {
+/** Estimates the length of the longest text that needs at most `maxAttempts` backtracking attempts. */
+export function getTextLimit(node: RegexNode, isAnchored: boolean, maxAttempts: number): number {
   // `countMatchAttempts` estimates n^k attempts for k concatenated repetitions on n bytes. They can only split the text
   // in about n^k / k! ways, so divide by k!. An unanchored search counts as one more repetition.
   const overcountFactor = factorial(countChainedRepeats(node) + (isAnchored ? 0 : 1));
-  const isFast = (length: number): boolean =>
-    (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / overcountFactor <= max;
+  const isFast = (length: number): boolean => {
+    const startPositions = isAnchored ? 1 : length;
+    return (countMatchAttempts(node, length) * startPositions) / overcountFactor <= maxAttempts;
+  };
+
+  // Try growing lengths, from 8 bytes to about 1 GiB.
   let length = 8;
   if (!isFast(length)) return 0;
   while (length < 2 ** 30 && isFast(length * 1.5)) length *= 1.5;
   return length;
 }
 
-/** The size of the expression with all counted repetitions expanded. */
+/**
+ * The size of the expression with all counted repetitions expanded. A leaf counts as 1, and other nodes add a small
+ * overhead.
+ */
 export function expandedSize(node: RegexNode): number {
   if (node.kind === "group") return 2 + expandedSize(node.node);
-  if (node.kind === "repeat")
-    return 2 + (expandedSize(node.node) + 1) * Math.max(1, node.min, Number.isFinite(node.max) ? node.max : 0);
+  if (node.kind === "repeat") {
+    const copies = Math.max(1, node.min, Number.isFinite(node.max) ? node.max : 0);
+    return 2 + (expandedSize(node.node) + 1) * copies;
+  }
   if ("nodes" in node) return node.nodes.reduce((sum, child) => sum + 2 + expandedSize(child), 0);
   return 1;
 }

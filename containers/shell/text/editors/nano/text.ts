@@ -4,6 +4,7 @@ import { toLineIndex, toScreenColumn } from "../characters.js";
 import { backward, forward, nextWord, previousWord, VerticalMoves } from "../moves.js";
 
 export interface NanoOptions {
+  /** The width of a tab, in columns. */
   readonly tab: number;
   /** Whether line numbers are shown. */
   readonly hasNumbers: boolean;
@@ -16,9 +17,13 @@ export interface NanoOptions {
 
 export class NanoText {
   readonly buffer: EditBuffer;
+  /** The fixed end of the selection. The cursor is the other end. */
   mark: TextPosition | undefined;
   /** The status message for the last key. */
   message = "";
+  /**
+   * The name of the previous key, "typed" if it inserted a character or pasted text, or "" if it was not handled here.
+   */
   private lastKey = "";
   private readonly moves: VerticalMoves;
 
@@ -33,6 +38,7 @@ export class NanoText {
     this.moves = new VerticalMoves(this.buffer, () => options.tab);
   }
 
+  /** The start and end of the selected text. */
   get marked(): readonly [TextPosition, TextPosition] | undefined {
     return this.mark && inOrder(this.mark, this.buffer.cursor);
   }
@@ -66,8 +72,10 @@ export class NanoText {
   /** Moves the cursor to a one-based line and column. A negative line counts from the end. */
   goTo(line: number, column = 1): void {
     const { lines } = this.buffer;
-    const to = Math.max(0, Math.min(lines.length, line < 0 ? lines.length + line + 1 : line) - 1);
-    this.moveTo({ line: to, column: toLineIndex(lines[to], Math.max(0, column - 1), this.options.tab) });
+    const lineNumber = line < 0 ? lines.length + line + 1 : line;
+    const lineIndex = Math.max(0, Math.min(lines.length, lineNumber) - 1);
+    const screenColumn = Math.max(0, column - 1);
+    this.moveTo({ line: lineIndex, column: toLineIndex(lines[lineIndex], screenColumn, this.options.tab) });
   }
 
   showPosition(): void {
@@ -119,19 +127,27 @@ export class NanoText {
     this.mark = undefined;
   }
 
-  /** Cuts or copies the selection, or the current line. Consecutive cuts accumulate. */
+  /**
+   * Cuts (^K) or copies (Alt+6) the selection, or else the current line. Repeating the key adds lines to the cut
+   * buffer.
+   */
   cutOrCopy(key: "^K" | "Alt+6"): void {
     const { buffer, marked, clip } = this;
     const { line } = buffer.cursor;
-    const end = line + 1 === buffer.lines.length ? buffer.last : { line: line + 1, column: 0 };
-    const [from, to] = marked ?? [{ line, column: 0 }, end];
+    const afterLine = line + 1 === buffer.lines.length ? buffer.last : { line: line + 1, column: 0 };
+    const [from, to] = marked ?? [{ line, column: 0 }, afterLine];
+
     const text = buffer.text(from, to);
-    if (text !== "") clip.text = (this.lastKey === key && !marked ? clip.text : "") + text;
+    const shouldAppend = this.lastKey === key && !marked;
+    if (text !== "") clip.text = shouldAppend ? clip.text + text : text;
+
     if (key === "^K") {
       this.moveTo(from);
       this.mark = undefined;
       this.remove(to);
-    } else if (!marked) this.moveTo(end);
+    } else if (!marked) {
+      this.moveTo(afterLine);
+    }
     this.mark = undefined;
   }
 
@@ -155,33 +171,35 @@ export class NanoText {
   }
 }
 
-/** Actions by key name. Each row lists equivalent keys, separated by spaces; `page-up` stands for the key "page up". */
-const KEYS: Readonly<Record<string, (text: NanoText) => void>> = Object.fromEntries(
-  (
-    [
-      ["left ^B", (text) => text.moveTo(backward(text.buffer, text.buffer.cursor))],
-      ["right ^F", (text) => text.moveTo(forward(text.buffer, text.buffer.cursor))],
-      ["up ^P", (text) => text.moveByLines(-1)],
-      ["down ^N", (text) => text.moveByLines(1)],
-      ["page-up ^Y", (text) => text.moveByPage(-1)],
-      ["page-down ^V", (text) => text.moveByPage(1)],
-      ["home ^A", (text) => text.moveToColumn(0)],
-      ["end ^E", (text) => text.moveToColumn(Number.POSITIVE_INFINITY)],
-      ["word-left", (text) => text.moveTo(previousWord(text.buffer, text.buffer.cursor))],
-      ["word-right", (text) => text.moveTo(nextWord(text.buffer, text.buffer.cursor))],
-      ["first-line Alt+\\ Alt+|", (text) => text.moveTo({ line: 0, column: 0 })],
-      ["last-line Alt+/ Alt+?", (text) => text.moveTo(text.buffer.last)],
-      ["backspace", (text) => text.remove(backward(text.buffer, text.buffer.cursor))],
-      ["delete ^D", (text) => text.remove(forward(text.buffer, text.buffer.cursor))],
-      ["enter", (text) => text.newLine()],
-      ["tab", (text) => text.indent()],
-      ["^K", (text) => text.cutOrCopy("^K")],
-      ["Alt+6 Alt+^", (text) => text.cutOrCopy("Alt+6")],
-      ["^U", (text) => text.paste()],
-      ["^C", (text) => text.showPosition()],
-      ["Alt+u Alt+U", (text) => text.undo()],
-      ["Alt+e Alt+E", (text) => text.redo()],
-      ["Alt+a Alt+A ^^", (text) => text.toggleMark()],
-    ] satisfies (readonly [string, (text: NanoText) => void])[]
-  ).flatMap(([names, act]) => names.split(" ").map((name) => [name.replace("-", " "), act])),
+type NanoTextAction = (text: NanoText) => void;
+
+/** Each row lists equivalent keys, separated by spaces. `page-up` stands for the key "page up". */
+const KEY_BINDINGS: readonly (readonly [keys: string, action: NanoTextAction])[] = [
+  ["left ^B", (text) => text.moveTo(backward(text.buffer, text.buffer.cursor))],
+  ["right ^F", (text) => text.moveTo(forward(text.buffer, text.buffer.cursor))],
+  ["up ^P", (text) => text.moveByLines(-1)],
+  ["down ^N", (text) => text.moveByLines(1)],
+  ["page-up ^Y", (text) => text.moveByPage(-1)],
+  ["page-down ^V", (text) => text.moveByPage(1)],
+  ["home ^A", (text) => text.moveToColumn(0)],
+  ["end ^E", (text) => text.moveToColumn(Number.POSITIVE_INFINITY)],
+  ["word-left", (text) => text.moveTo(previousWord(text.buffer, text.buffer.cursor))],
+  ["word-right", (text) => text.moveTo(nextWord(text.buffer, text.buffer.cursor))],
+  ["first-line Alt+\\ Alt+|", (text) => text.moveTo({ line: 0, column: 0 })],
+  ["last-line Alt+/ Alt+?", (text) => text.moveTo(text.buffer.last)],
+  ["backspace", (text) => text.remove(backward(text.buffer, text.buffer.cursor))],
+  ["delete ^D", (text) => text.remove(forward(text.buffer, text.buffer.cursor))],
+  ["enter", (text) => text.newLine()],
+  ["tab", (text) => text.indent()],
+  ["^K", (text) => text.cutOrCopy("^K")],
+  ["Alt+6 Alt+^", (text) => text.cutOrCopy("Alt+6")],
+  ["^U", (text) => text.paste()],
+  ["^C", (text) => text.showPosition()],
+  ["Alt+u Alt+U", (text) => text.undo()],
+  ["Alt+e Alt+E", (text) => text.redo()],
+  ["Alt+a Alt+A ^^", (text) => text.toggleMark()],
+];
+
+const KEYS: Readonly<Record<string, NanoTextAction>> = Object.fromEntries(
+  KEY_BINDINGS.flatMap(([keys, action]) => keys.split(" ").map((key) => [key.replace("-", " "), action])),
 );

@@ -18,37 +18,50 @@ const OPENING_BRACKET_BY_KEY: Readonly<Record<string, string>> = {
   B: "{",
 };
 
+/** Selects columns of the cursor's line. `to` is exclusive. */
+function rangeInLine(cursor: TextPosition, from: number, to: number): ViRange {
+  return { from: { ...cursor, column: from }, to: { ...cursor, column: to }, isLinewise: false };
+}
+
 function wordObject(vi: ViSession, isAround: boolean, isBigWord: boolean): ViRange {
   const { line, cursor } = vi;
   let [from, to] = wordAround(line, cursor.column, isBigWord);
   const isBlank = (at: number): boolean => line[at] === " " || line[at] === "\t";
-  if (isAround && isBlank(from)) {
+  if (!isAround) return rangeInLine(cursor, from, to);
+
+  if (isBlank(from)) {
     // On blanks, `aw` also selects the following word.
     if (to < line.length) [, to] = wordAround(line, to, isBigWord);
-  } else if (isAround) {
+  } else if (isBlank(to)) {
     // On a word, `aw` also selects the blanks after it or, if there are none, those before it.
-
-    if (isBlank(to)) while (isBlank(to)) to++;
-    else while (from > 0 && isBlank(from - 1)) from--;
+    while (isBlank(to)) to++;
+  } else {
+    while (from > 0 && isBlank(from - 1)) from--;
   }
-  return { from: { ...cursor, column: from }, to: { ...cursor, column: to }, isLinewise: false };
+  return rangeInLine(cursor, from, to);
 }
 
 /** Pairs the line's unescaped quotes from the left, and selects the first pair that ends at or after the cursor. */
 function quoteObject(vi: ViSession, isAround: boolean, quote: string): ViRange | undefined {
   const { line, cursor } = vi;
-  const quoteColumns =
-    [...line].length === 0 ? [] : [...line.matchAll(new RegExp(`(?<!\\\\)${quote}`, "g"))].map(({ index }) => index);
+  const unescapedQuote = new RegExp(`(?<!\\\\)${quote}`, "g");
+  const quoteColumns = [...line.matchAll(unescapedQuote)].map(({ index }) => index);
   for (let i = 0; i + 1 < quoteColumns.length; i += 2) {
     const from = quoteColumns[i];
     const to = quoteColumns[i + 1];
     if (cursor.column > to) continue;
-    if (!isAround) return { from: { ...cursor, column: from + 1 }, to: { ...cursor, column: to }, isLinewise: false };
+    if (!isAround) return rangeInLine(cursor, from + 1, to);
+
+    // The `a` form also selects the spaces after the closing quote or, if there are none, those before the opening
+    // quote.
     let start = from;
     let end = to + 1;
-    if (line[end] === " ") while (line[end] === " ") end++;
-    else while (line[start - 1] === " ") start--;
-    return { from: { ...cursor, column: start }, to: { ...cursor, column: end }, isLinewise: false };
+    if (line[end] === " ") {
+      while (line[end] === " ") end++;
+    } else {
+      while (line[start - 1] === " ") start--;
+    }
+    return rangeInLine(cursor, start, end);
   }
   return undefined;
 }
@@ -67,12 +80,12 @@ function bracketObject(vi: ViSession, isAround: boolean, open: string): ViRange 
   const to = from && matchingBracket(vi.lines, from);
   if (!from || !to) return undefined;
   if (isAround) return { from, to: { ...to, column: to.column + 1 }, isLinewise: false };
-  const isOnOwnLines =
-    from.column + 1 === vi.lines[from.line].length &&
-    /^\s*$/.test(vi.lines[to.line].slice(0, to.column)) &&
-    to.line > from.line + 1;
+
+  const openingEndsLine = from.column + 1 === vi.lines[from.line].length;
+  const closingStartsLine = /^\s*$/.test(vi.lines[to.line].slice(0, to.column));
+  const hasLinesBetween = to.line > from.line + 1;
   // For a multi-line block, select only the lines between the brackets.
-  if (isOnOwnLines)
+  if (openingEndsLine && closingStartsLine && hasLinesBetween)
     return {
       from: { line: from.line + 1, column: 0 },
       to: { line: to.line - 1, column: vi.lines[to.line - 1].length },
@@ -88,9 +101,13 @@ function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
   let to = cursor.line;
   while (from > 0 && isEmpty(from - 1) === startsOnEmptyLine) from--;
   while (to + 1 < lines.length && isEmpty(to + 1) === startsOnEmptyLine) to++;
+
   // `ap` also selects the next run of blank or non-blank lines. At the end of the buffer, it takes the previous run.
-  if (isAround && to + 1 === lines.length) while (from > 0 && isEmpty(from - 1) !== startsOnEmptyLine) from--;
-  else if (isAround) while (to + 1 < lines.length && isEmpty(to + 1) !== startsOnEmptyLine) to++;
+  if (isAround && to + 1 === lines.length) {
+    while (from > 0 && isEmpty(from - 1) !== startsOnEmptyLine) from--;
+  } else if (isAround) {
+    while (to + 1 < lines.length && isEmpty(to + 1) !== startsOnEmptyLine) to++;
+  }
   return { from: { line: from, column: 0 }, to: { line: to, column: lines[to].length }, isLinewise: true };
 }
 

@@ -33,6 +33,7 @@ export class ViSession {
   isDos = false;
   /** The exit code, or undefined while vi is running. */
   status: number | undefined;
+  /** The text of the status line. */
   message = "";
   /** The current mode. "" is normal mode. */
   mode: "" | "INSERT" | "REPLACE" | "VISUAL" | "VISUAL LINE" = "";
@@ -53,6 +54,7 @@ export class ViSession {
   top = { line: 0, row: 0 };
   /** The height of the text area, in rows. */
   height = 23;
+  /** Earlier commands and searches, by prompt character. */
   readonly history: Record<string, string[]> = { ":": [], "/": [] };
 
   constructor(
@@ -105,6 +107,10 @@ export class ViSession {
     this.marks.set("'", this.cursor);
   }
 
+  /**
+   * Reads a register. The default is the unnamed register `"`, which also stands in for the clipboard registers `*` and
+   * `+`.
+   */
   register(name: string | undefined): ViRegister | undefined {
     return this.registers.get(name === undefined || /[*+]/.test(name) ? '"' : name.toLowerCase());
   }
@@ -112,7 +118,8 @@ export class ViSession {
   /** Writes a register, and also the unnamed register `"`. An uppercase name appends, and `_` discards the text. */
   setRegister(name: string | undefined, register: ViRegister): void {
     if (name === "_") return;
-    const old = name !== undefined && /[A-Z]/.test(name) ? this.registers.get(name.toLowerCase()) : undefined;
+    const shouldAppend = name !== undefined && /[A-Z]/.test(name);
+    const old = shouldAppend ? this.registers.get(name.toLowerCase()) : undefined;
     const isLinewise = register.isLinewise || old?.isLinewise === true;
     const contents = old ? { text: `${old.text}${isLinewise ? "\n" : ""}${register.text}`, isLinewise } : register;
     if (name !== undefined) this.registers.set(name.toLowerCase(), contents);
