@@ -245,7 +245,7 @@ export class Recovery {
    * Recovers from one extra token: if the token after the next is acceptable, reports the next token and skips it.
    * Returns true if a token was skipped.
    */
-  private singleTokenDeletion(acceptedHere: TokenSet): boolean {
+  private trySkipExtraToken(acceptedHere: TokenSet): boolean {
     if (!this.expectedTokens(acceptedHere).has(this.peek(2))) return false;
     this.reportUnwantedToken(acceptedHere);
     this.consume();
@@ -286,7 +286,7 @@ export class Recovery {
       this.skipTo(new Set([...this.expectedTokens(acceptedHere), ...this.recoverySet()]));
       return;
     }
-    const hasRecovered = this.singleTokenDeletion(acceptedHere);
+    const hasRecovered = this.trySkipExtraToken(acceptedHere);
     if (!hasRecovered) throw this.mismatch(acceptedHere);
   }
 
@@ -306,7 +306,7 @@ export class Recovery {
 
     this.countRecovery();
     const acceptedHere = tokenSet(type);
-    if (this.singleTokenDeletion(acceptedHere)) {
+    if (this.trySkipExtraToken(acceptedHere)) {
       const found = this.token();
       this.consume();
       return found;

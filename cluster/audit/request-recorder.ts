@@ -74,21 +74,21 @@ export function recordRequests(
     rules: [{ level: objects ? "Request" : "Metadata", resources: [{ group: "*" }] }],
   };
 
-  let recording = false;
+  let isRecording = false;
   const startRecording = (): void => {
-    if (recording) return;
+    if (isRecording) return;
     const source = controllers ? all : externalAudit;
     source.subscribe({
       ...createAuditSink(policy, now, [(event) => recentRequests.add(event)]),
       readsLazily: true,
       wantsDiagnosis: true,
     });
-    recording = true;
+    isRecording = true;
   };
   if (settings !== false) startRecording();
 
   const queryRequests = (selection: RequestSelection = {}): AuditEvent[] => {
-    if (!recording)
+    if (!isRecording)
       throw badRequest(
         "this cluster is not recording requests: to start, call clear() or POST /mockube/requests/recorded",
       );
@@ -103,7 +103,7 @@ export function recordRequests(
       },
     },
     dropped: { get: () => recentRequests.dropped },
-    isRecording: { get: () => recording },
+    isRecording: { get: () => isRecording },
   });
 }
 

@@ -26,7 +26,7 @@ export class ProcessTrace implements FileObserver {
    * unsimulated server.
    */
   private uncertainInput: Gap | undefined;
-  private hasWritten = false;
+  private hasWrittenFile = false;
   private hasCertainError = false;
 
   constructor(
@@ -80,7 +80,7 @@ export class ProcessTrace implements FileObserver {
     const { knowledge } = this;
     const { path } = access;
     if (isWrite) {
-      this.hasWritten = true;
+      this.hasWrittenFile = true;
       if (access.isInImage) knowledge.noteChange(path);
     } else if (knowledge.isForeign(access)) {
       this.supervisor.addGap({ kind: "result", name: path, isLatent: true });
@@ -161,7 +161,7 @@ export class ProcessTrace implements FileObserver {
     if (isTest) this.missingAccountOrVariable = undefined;
     if (code !== 0 || isTest) {
       this.classifyFailure();
-    } else if (uncertainInput && (this.hasWritten || supervisor.isCaptured(this.process))) {
+    } else if (uncertainInput && (this.hasWrittenFile || supervisor.isCaptured(this.process))) {
       // The command succeeded, but may have passed the uncertain data on in a file or in its output.
       supervisor.addGap({ ...uncertainInput, isLatent: true });
     }

@@ -146,10 +146,10 @@ export function reuseDeletedSlices(changes: SliceChanges, canReuse: (slice: Endp
   const update = [...changes.update];
   const notReused: EndpointSlice[] = [];
   for (const old of changes.delete) {
-    const next = create.at(-1);
-    if (next && next.addressType === old.addressType && canReuse(old)) {
+    const replacement = create.at(-1);
+    if (replacement && replacement.addressType === old.addressType && canReuse(old)) {
       create.pop();
-      update.push({ ...next, metadata: { ...next.metadata, ...updatePrecondition(old) } });
+      update.push({ ...replacement, metadata: { ...replacement.metadata, ...updatePrecondition(old) } });
     } else {
       notReused.push(old);
     }

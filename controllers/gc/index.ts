@@ -25,7 +25,7 @@ import { explainLostOwner, isRoutineDependent } from "./causes.js";
 import { explainDeletion } from "./explanations.js";
 import { formatGraphKey, Graph, type GraphKey, parseGraphKey } from "./graph.js";
 import {
-  blocks,
+  blocksDeletionOf,
   decide,
   FOREGROUND,
   type GarbageDecision,
@@ -158,7 +158,7 @@ class GarbageCollector implements RunningController {
     if (!object?.metadata.deletionTimestamp) return [];
     const blocking = this.graph.dependentsOf(object.metadata.uid).filter((graphKey) => {
       const dependent = this.getObject(graphKey);
-      return dependent !== undefined && blocks(dependent, object);
+      return dependent !== undefined && blocksDeletionOf(dependent, object);
     });
     const dependentRefs = blocking.map(
       (graphKey): NamedObject => ({

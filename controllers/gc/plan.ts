@@ -36,14 +36,14 @@ export const isInForegroundDeletion = (object: ApiObject): boolean =>
   object.metadata.deletionTimestamp !== undefined && hasFinalizer(object, FOREGROUND);
 
 /** Whether the dependent blocks a foreground deletion of the owner. */
-export const blocks = (dependent: ApiObject, owner: ApiObject): boolean =>
+export const blocksDeletionOf = (dependent: ApiObject, owner: ApiObject): boolean =>
   (dependent.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid && r.blockOwnerDeletion === true);
 
 /** Decides how to continue the deletion of an object that already has a deletion timestamp. */
 function decideFinalization(object: ApiObject, dependents: readonly ApiObject[]): GarbageDecision {
   if (hasFinalizer(object, ORPHAN)) return { do: "orphan dependents" };
   if (!hasFinalizer(object, FOREGROUND)) return { do: "nothing" };
-  const isBlocked = dependents.some((dependent) => blocks(dependent, object));
+  const isBlocked = dependents.some((dependent) => blocksDeletionOf(dependent, object));
   return isBlocked ? { do: "wait for dependents" } : { do: "drop finalizer" };
 }
 

@@ -115,10 +115,10 @@ export class RevisionHistory {
   }
 
   /** Gives a revision a new number. */
-  async renumber(revision: ControllerRevision, number: Int64): Promise<ControllerRevision> {
+  async renumber(revision: ControllerRevision, newNumber: Int64): Promise<ControllerRevision> {
     const { namespace = "", name = "" } = revision.metadata;
     return this.revisions.modify(namespace, name, (current) =>
-      current.revision === number ? undefined : { ...current, revision: number as number },
+      current.revision === newNumber ? undefined : { ...current, revision: newNumber as number },
     );
   }
 
@@ -149,6 +149,6 @@ export function expendableRevisions(
   live: ReadonlySet<string>,
   limit: number,
 ): ControllerRevision[] {
-  const history = sorted.filter((revision) => !live.has(revision.metadata.name ?? ""));
-  return limit < 0 || history.length <= limit ? [] : history.slice(0, history.length - limit);
+  const unused = sorted.filter((revision) => !live.has(revision.metadata.name ?? ""));
+  return limit < 0 || unused.length <= limit ? [] : unused.slice(0, unused.length - limit);
 }

@@ -20,13 +20,13 @@ const predicateFailure = (reason: string, cause: string): PodRejection => ({
   message: `Predicate ${reason} failed: ${cause}`,
 });
 
-const OS = "kubernetes.io/os";
+const OS_LABEL = "kubernetes.io/os";
 const NATIVE_RESOURCES = ["cpu", "memory", "ephemeral-storage"];
 
 /** Rejects a pod whose operating system differs from the node's. */
 function checkOs({ metadata, spec }: Pod, node: Node): PodRejection | undefined {
-  const os = node.metadata.labels?.[OS] ?? "linux";
-  if ((metadata.labels?.[OS] ?? os) !== os)
+  const os = node.metadata.labels?.[OS_LABEL] ?? "linux";
+  if ((metadata.labels?.[OS_LABEL] ?? os) !== os)
     return {
       reason: "PodOSSelectorNodeLabelDoesNotMatch",
       message: "Failed to admit pod as the `kubernetes.io/os` label doesn't match node label",

@@ -40,10 +40,10 @@ async function execProbe(
   timeoutSeconds: number,
 ): Promise<ProbeResult> {
   try {
-    const ended = await run(container, argv, clock, skipped, timeoutSeconds * 1000);
-    if (!ended)
+    const outcome = await run(container, argv, clock, skipped, timeoutSeconds * 1000);
+    if (!outcome)
       return failed(`command timed out: ${JSON.stringify(argv.join(" "))} timed out after ${timeoutSeconds}s`);
-    return { result: ended.exitCode === 0 ? "passed" : "failed", output: ended.output };
+    return { result: outcome.exitCode === 0 ? "passed" : "failed", output: outcome.output };
   } catch (error) {
     // Derive the ID from time 0, so that repeated failures have the same message and their Events are aggregated.
     const id = execID(spec.name, argv, 0);

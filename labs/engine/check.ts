@@ -142,7 +142,7 @@ async function expressionHolds(
   return evaluate(program, variables) === true;
 }
 
-async function evaluateCheck(check: LabCheck, context: LabCheckContext): Promise<CheckFailure | undefined> {
+async function findFailure(check: LabCheck, context: LabCheckContext): Promise<CheckFailure | undefined> {
   if (check.run !== undefined) {
     const { stdout, stderr, timedOut } = await runCheck(check.run, context);
     const isMatch = stdout.trim() === String(check.prints).trim() && !timedOut;
@@ -157,7 +157,7 @@ async function evaluateCheck(check: LabCheck, context: LabCheckContext): Promise
 /** Whether all checks succeed at this moment. Stops at the first that fails. */
 export async function isDone({ checks }: StepDefinition, context: LabCheckContext): Promise<boolean> {
   for (const check of checks) {
-    const failure = await evaluateCheck(check, context);
+    const failure = await findFailure(check, context);
     if (failure) return false;
   }
   return true;
@@ -168,7 +168,7 @@ async function collectFailures({ checks }: StepDefinition, context: LabCheckCont
   for (const check of checks) {
     // Checks with the same name share one failure message, so report only the first that fails.
     if (failures.some((failure) => failure.check.name === check.name)) continue;
-    const failure = await evaluateCheck(check, context);
+    const failure = await findFailure(check, context);
     if (failure) failures.push(failure);
   }
   return failures;

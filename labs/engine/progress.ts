@@ -42,7 +42,7 @@ const NOT_BEGUN = "-";
  * that the first task was solved, the second failed checks 0 and 2, and the third was never started.
  */
 const formatScore = (score: ExamScore): string => score.map((failed) => failed?.join(",") ?? NOT_BEGUN).join(";");
-const readScore = (text: string): ExamScore =>
+const parseScore = (text: string): ExamScore =>
   text.split(";").map((failed) => (failed === NOT_BEGUN ? undefined : parseIndexes(failed)));
 
 export const initialProgress = (lab: Lab, desk: string, language: string): Progress => ({
@@ -59,13 +59,13 @@ export const initialProgress = (lab: Lab, desk: string, language: string): Progr
 });
 
 const COLLECTION_PATH = "/api/v1/namespaces/kube-system/configmaps";
-const NAME = "mockube-lab";
+const CONFIG_MAP_NAME = "mockube-lab";
 const SNAPSHOT = "lab-step";
 /** Caps the step number. Learners can edit the ConfigMap, so its values must not cause huge allocations. */
 const MAX_STEPS = 1000;
 
 export async function loadProgress(api: ClusterApi): Promise<Progress> {
-  const { code, body } = await api.ask("GET", `${COLLECTION_PATH}/${NAME}`);
+  const { code, body } = await api.ask("GET", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`);
   if (code === 404)
     throw new UserError(
       "no lab has been started in this cluster: see `mockube lab list`, and start one with `mockube lab start NAME`",
@@ -92,14 +92,14 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
     desk: data.desk,
     started: Number(data.started),
     finished: Number(data.finished),
-    ...(data.score === undefined ? {} : { score: readScore(data.score) }),
+    ...(data.score === undefined ? {} : { score: parseScore(data.score) }),
   };
 }
 
 export type StepProgress = Pick<Progress, "step" | "passedSteps" | "begun">;
 
 const isProgressConfigMap = ({ metadata }: ConfigMap): boolean =>
-  metadata.namespace === "kube-system" && metadata.name === NAME;
+  metadata.namespace === "kube-system" && metadata.name === CONFIG_MAP_NAME;
 
 /** Returns the step in the progress ConfigMap, or undefined for any other object. */
 export function parseStep(configMap: ConfigMap): StepProgress | undefined {
@@ -111,11 +111,11 @@ export function parseStep(configMap: ConfigMap): StepProgress | undefined {
 export async function saveProgress(api: ClusterApi, { score, ...progress }: Progress): Promise<void> {
   const data = Object.fromEntries(Object.entries(progress).map(([name, value]) => [name, String(value)]));
   if (score) data.score = formatScore(score);
-  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };
+  const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: CONFIG_MAP_NAME }, data };
   await requireSuccess(
     api.ask(
       "PATCH",
-      `${COLLECTION_PATH}/${NAME}?fieldManager=mockube-lab&force=true`,
+      `${COLLECTION_PATH}/${CONFIG_MAP_NAME}?fieldManager=mockube-lab&force=true`,
       object,
       "application/apply-patch+yaml",
     ),
@@ -125,7 +125,9 @@ export async function saveProgress(api: ClusterApi, { score, ...progress }: Prog
 /** Saves only `passedSteps`, because another page or terminal may have changed the other fields during a check. */
 export async function savePassedSteps(api: ClusterApi, passedSteps: number): Promise<void> {
   const patch = { data: { passedSteps: String(passedSteps) } };
-  await requireSuccess(api.ask("PATCH", `${COLLECTION_PATH}/${NAME}`, patch, "application/merge-patch+json"));
+  await requireSuccess(
+    api.ask("PATCH", `${COLLECTION_PATH}/${CONFIG_MAP_NAME}`, patch, "application/merge-patch+json"),
+  );
 }
 
 /**

@@ -121,44 +121,44 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
     language: requestedLanguage(query),
   });
 
-  function recordCheck(current: LabSession, failures: readonly CheckFailure[]): void {
-    lastCheck.record(current, failures);
+  function recordCheck(session: LabSession, failures: readonly CheckFailure[]): void {
+    lastCheck.record(session, failures);
     // Report failures in the lab's language, which the teacher's board uses.
-    onChecked?.(failures.map((failure) => failureMessage(current.lab, current.progress, failure)));
+    onChecked?.(failures.map((failure) => failureMessage(session.lab, session.progress, failure)));
   }
 
-  async function describeCourseWithLastCheck(current: LabSession): Promise<LabCourse> {
-    const checked = await lastCheck.resultFor(current);
-    return { ...(await describeCourse(current, options)), ...(checked ? { checked } : {}) };
+  async function describeCourseWithLastCheck(session: LabSession): Promise<LabCourse> {
+    const checked = await lastCheck.resultFor(session);
+    return { ...(await describeCourse(session, options)), ...(checked ? { checked } : {}) };
   }
 
   return {
     "GET lab": async (query) => describeCourseWithLastCheck(await loadSession(query)),
     async "POST lab/check"(query) {
-      const current = await loadSession(query);
-      const failures = await checkStep(current);
-      recordCheck(current, failures);
-      return (await lastCheck.resultFor(current)) as CheckResult;
+      const session = await loadSession(query);
+      const failures = await checkStep(session);
+      recordCheck(session, failures);
+      return (await lastCheck.resultFor(session)) as CheckResult;
     },
     "POST lab/hint": async (query) => nextHint(await loadSession(query)),
     "GET lab/solution": async (query) => ({ commands: solutionText(await loadSession(query)) }),
     async "POST lab/next"(query) {
-      const current = await loadSession(query);
+      const session = await loadSession(query);
       // A passed step is checked again, because the next one builds on the cluster's state.
-      const needsCheck = !current.lab.exam && !hasPassedAll(current);
-      const failures = needsCheck ? await checkStep(current) : [];
-      if (failures.length === 0) return describeCourseWithLastCheck(await nextStep(current));
-      recordCheck(current, failures);
-      throw new UserError(phrasesFor(localized(current)).notDone);
+      const needsCheck = !session.lab.exam && !hasPassedAll(session);
+      const failures = needsCheck ? await checkStep(session) : [];
+      if (failures.length === 0) return describeCourseWithLastCheck(await nextStep(session));
+      recordCheck(session, failures);
+      throw new UserError(phrasesFor(localized(session)).notDone);
     },
     async "POST lab/step"(query) {
-      const current = await loadSession(query);
+      const session = await loadSession(query);
       const taskNumber = Number(requiredParameter(query, "number"));
-      return describeCourseWithLastCheck(await goTo(current, taskNumber));
+      return describeCourseWithLastCheck(await goTo(session, taskNumber));
     },
     async "POST lab/reset"(query) {
-      const current = await loadSession(query);
-      return describeCourseWithLastCheck(await reset(current));
+      const session = await loadSession(query);
+      return describeCourseWithLastCheck(await reset(session));
     },
     "POST lab/finish": async (query): Promise<ExamSummary> => finishExam(await loadSession(query)),
   };

@@ -176,14 +176,14 @@ export class PriorityLevel {
     const now = this.clock.now();
     const { queuing } = this;
     if (!queuing) {
-      if (!this.hasFreeSeat) throw this.rejectionError(flow);
+      if (!this.hasFreeSeat) throw this.recordRejection(flow);
       return this.occupySeat(flow, undefined, now);
     }
 
     this.advanceVirtualTime(now);
     const queue = this.chooseQueue(flow);
     if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0))
-      throw this.rejectionError(flow);
+      throw this.recordRejection(flow);
     if (countRequestsIn(queue) === 0) queue.nextVirtualStart = this.virtualTime;
     return this.waitInQueue(queue, { flow, since: now }, maxWaitMs, onWait);
   }
@@ -214,7 +214,7 @@ export class PriorityLevel {
         this.counts.waiting--;
         this.counts.cancelled++;
         this.reportDemand();
-        reject(this.rejectionError(flow));
+        reject(this.recordRejection(flow));
       };
 
       timer = this.clock.setTimeout(cancel, maxWaitMs);
@@ -270,7 +270,7 @@ export class PriorityLevel {
   }
 
   /** Counts a rejected request, and returns the error to throw for it. */
-  private rejectionError({ schema }: RequestFlow): TooManyRequests {
+  private recordRejection({ schema }: RequestFlow): TooManyRequests {
     this.counts.refused++;
     incrementCount(this.refused, schema);
     this.retryAfter.recordRejection(this.clock.now());

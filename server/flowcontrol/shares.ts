@@ -87,7 +87,7 @@ interface Bounded {
 function fairShares(sum: number, levels: readonly Bounded[]): number[] {
   const sharesAt = (factor: number): number[] =>
     levels.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, factor * target)));
-  const total = (factor: number): number => sumOf(sharesAt(factor));
+  const totalAt = (factor: number): number => sumOf(sharesAt(factor));
 
   // Each level gets its target times a common factor, clamped to its bounds. Find the factor at which the shares add up
   // to `sum`. A breakpoint is a factor at which a level reaches a bound. Between breakpoints the total grows linearly,
@@ -95,12 +95,16 @@ function fairShares(sum: number, levels: readonly Bounded[]): number[] {
   const breakpoints = levels
     .flatMap(({ lower, upper, target }) => [lower / target, upper / target])
     .sort((a, b) => a - b);
-  const next = breakpoints.findIndex((breakpoint) => total(breakpoint) >= sum);
+  const next = breakpoints.findIndex((breakpoint) => totalAt(breakpoint) >= sum);
   if (next < 0) return sharesAt(breakpoints.at(-1) ?? 0);
 
-  const from = breakpoints[next - 1] ?? 0;
-  const to = breakpoints[next];
-  const low = total(from);
-  const high = total(to);
-  return sharesAt(high > low ? from + ((to - from) * (sum - low)) / (high - low) : to);
+  const lowFactor = breakpoints[next - 1] ?? 0;
+  const highFactor = breakpoints[next];
+  const lowTotal = totalAt(lowFactor);
+  const highTotal = totalAt(highFactor);
+  return sharesAt(
+    highTotal > lowTotal
+      ? lowFactor + ((highFactor - lowFactor) * (sum - lowTotal)) / (highTotal - lowTotal)
+      : highFactor,
+  );
 }

@@ -73,7 +73,7 @@ interface CompressedEntries {
 }
 
 /** Caches compressed groups, keyed by their first entry. */
-const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
+const groupCache = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
 
 /**
  * A group ends at a key whose hash is divisible by 64, or after `MAX_ITEMS`. Since boundaries depend on keys, adding or
@@ -122,10 +122,10 @@ function* splitIntoGroups(entries: readonly KeyValue[]): Iterable<readonly KeyVa
 
 function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<GzipPart> {
   const first = entries[0];
-  let byEncoding = groups.get(first);
+  let byEncoding = groupCache.get(first);
   if (!byEncoding) {
     byEncoding = new Map();
-    groups.set(first, byEncoding);
+    groupCache.set(first, byEncoding);
   }
   const cached = byEncoding.get(list.form);
   if (cached && cached.entries.length === entries.length && cached.entries.every((entry, i) => entry === entries[i]))

@@ -38,7 +38,7 @@ export class Wal {
   /** Whether the seal comes before all other data in the WAL. */
   #isSealed = false;
   /** The estimated bytes written since the seal. SQLite does not report this, and the WAL's file size overstates it. */
-  #bytes = 0;
+  #bytesSinceSeal = 0;
   #limit = WAL_BYTES;
   #timer: NodeJS.Timeout | undefined;
 
@@ -67,13 +67,13 @@ export class Wal {
   /** Call this after a successful write. It checkpoints if the WAL is large, and ignores a failure to do so. */
   afterWrite(rows: number, bytes: number): void {
     // Estimate the overhead as two pages per commit, plus half a page per row.
-    this.#bytes += bytes + (2 + rows / 2) * this.#pageSize;
-    if (this.#bytes >= this.#limit) this.#tryToRotate("RESTART");
+    this.#bytesSinceSeal += bytes + (2 + rows / 2) * this.#pageSize;
+    if (this.#bytesSinceSeal >= this.#limit) this.#tryToRotate("RESTART");
   }
 
   /** Copies the whole WAL into the file, and truncates the WAL. Then a copy of the file alone is complete. */
   checkpointNow(): void {
-    if (!this.#isSealed || this.#bytes > 0) this.#tryToRotate("TRUNCATE");
+    if (!this.#isSealed || this.#bytesSinceSeal > 0) this.#tryToRotate("TRUNCATE");
   }
 
   scheduleCheckpoint(): void {
@@ -131,7 +131,7 @@ export class Wal {
     // This seal reaches the database file only with the next checkpoint, at which point the file is complete.
     writeSeal(this.db, { id: this.#sealId, before: this.#sealId, isWhole: true });
     this.#isSealed = isCheckpointComplete;
-    this.#bytes = 0;
+    this.#bytesSinceSeal = 0;
   }
 
   #holdsOnlySeal(): boolean {

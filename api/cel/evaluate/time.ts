@@ -2,11 +2,11 @@
 import { loadLocation, ZoneError } from "../../machinery/time-zone.js";
 import { CelDuration, fail, Timestamp } from "./values.js";
 
-const SECOND = 1_000_000_000n;
+const SECOND_NS = 1_000_000_000n;
 const INT_MAX = 2n ** 63n - 1n;
 // The starts of the years 1 and 10000.
-const MIN_TIMESTAMP = -62_135_596_800n * SECOND;
-const END_TIMESTAMP = 253_402_300_800n * SECOND;
+const MIN_TIMESTAMP = -62_135_596_800n * SECOND_NS;
+const END_TIMESTAMP = 253_402_300_800n * SECOND_NS;
 
 const overflowsInt64 = (value: bigint): boolean => value > INT_MAX || value < -INT_MAX - 1n;
 
@@ -78,7 +78,7 @@ export function timestampText({ ns, offset }: Timestamp): string {
 /** Splits a time into whole seconds, expressed in milliseconds, and the remaining nanoseconds. */
 function splitSeconds(ns: bigint): { readonly millis: number; readonly nanos: number } {
   // The remainder must not be negative, even for times before 1970.
-  const nanos = ((ns % SECOND) + SECOND) % SECOND;
+  const nanos = ((ns % SECOND_NS) + SECOND_NS) % SECOND_NS;
   return { millis: Number((ns - nanos) / 1_000_000n), nanos: Number(nanos) };
 }
 
@@ -89,9 +89,9 @@ const UNITS: Readonly<Record<string, bigint>> = {
   µs: 1000n,
   μs: 1000n,
   ms: 1_000_000n,
-  s: SECOND,
-  m: 60n * SECOND,
-  h: 3600n * SECOND,
+  s: SECOND_NS,
+  m: 60n * SECOND_NS,
+  h: 3600n * SECOND_NS,
 };
 /** Matches an optional sign, followed by either `0` or a series of numbers with units. */
 const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
@@ -141,14 +141,14 @@ function resolveUtcOffset(zone: string, millis: number): number {
   return (hours * 60 + (zone.startsWith("-") ? -minutes : minutes)) * 60;
 }
 
-const DAY = 86_400_000;
-const PARTS: Readonly<Record<string, (time: Date) => number>> = {
+const DAY_MS = 86_400_000;
+const TIMESTAMP_GETTERS: Readonly<Record<string, (time: Date) => number>> = {
   getFullYear: (time) => time.getUTCFullYear(),
   getMonth: (time) => time.getUTCMonth(),
   getDate: (time) => time.getUTCDate(),
   getDayOfMonth: (time) => time.getUTCDate() - 1,
   getDayOfWeek: (time) => time.getUTCDay(),
-  getDayOfYear: (time) => Math.floor((time.getTime() - new Date(time).setUTCMonth(0, 1)) / DAY),
+  getDayOfYear: (time) => Math.floor((time.getTime() - new Date(time).setUTCMonth(0, 1)) / DAY_MS),
   getHours: (time) => time.getUTCHours(),
   getMinutes: (time) => time.getUTCMinutes(),
   getSeconds: (time) => time.getUTCSeconds(),
@@ -162,7 +162,9 @@ export function timePart(name: string, value: Timestamp | CelDuration, zone = "U
   }
   const { millis, nanos } = splitSeconds(value.ns);
   const offset = resolveUtcOffset(zone, millis);
-  return name === "getMilliseconds" ? Math.trunc(nanos / 1_000_000) : PARTS[name](new Date(millis + offset * 1000));
+  return name === "getMilliseconds"
+    ? Math.trunc(nanos / 1_000_000)
+    : TIMESTAMP_GETTERS[name](new Date(millis + offset * 1000));
 }
 
-export const TIME_FUNCTIONS: readonly string[] = [...Object.keys(PARTS), "getMilliseconds"];
+export const TIME_FUNCTIONS: readonly string[] = [...Object.keys(TIMESTAMP_GETTERS), "getMilliseconds"];

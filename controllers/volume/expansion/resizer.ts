@@ -195,10 +195,10 @@ export class Resizer {
       return;
     }
     this.claimsWithFinalError.add(key);
-    const infeasible = DriverError.isInfeasible(error);
-    if (!infeasible) this.infeasibleDelays.end(key);
+    const isInfeasible = DriverError.isInfeasible(error);
+    if (!isInfeasible) this.infeasibleDelays.end(key);
     await this.writer.updateClaimStatus(claim, (current) =>
-      markResizeFailed(current, errorMessage(error), infeasible, this.currentTimestamp()),
+      markResizeFailed(current, errorMessage(error), isInfeasible, this.currentTimestamp()),
     );
   }
 

@@ -74,7 +74,7 @@ export class VolumeModifier {
    * The keys of the claims whose last driver call has an unknown result. On first use, the set is filled with the
    * claims whose modification was in progress before a restart.
    */
-  private get uncertain(): Set<string> {
+  private get claimsWithUnknownResult(): Set<string> {
     this.#uncertain ??= new Set(
       this.informers.claims
         .list()
@@ -100,7 +100,7 @@ export class VolumeModifier {
 
     if (!isSameClassRequested(claim)) this.infeasibleDelays.end(key);
     const delayMs = this.infeasibleDelays.remainingMs(key);
-    const plan = planModify(claim, { uncertain: this.uncertain.has(key), isRetryDelayed: delayMs > 0 });
+    const plan = planModify(claim, { uncertain: this.claimsWithUnknownResult.has(key), isRetryDelayed: delayMs > 0 });
     const events = this.ctx.recorder(`external-resizer ${driver.name}`);
     if (plan.do === "nothing") return undefined;
     if (plan.do === "wait") return { requeueAfterMs: delayMs };
@@ -147,8 +147,8 @@ export class VolumeModifier {
     } catch (error) {
       if (!(error instanceof DriverError)) throw error;
       const isFinalError = DriverError.isFinal(error);
-      if (isFinalError) this.uncertain.delete(key);
-      else this.uncertain.add(key);
+      if (isFinalError) this.claimsWithUnknownResult.delete(key);
+      else this.claimsWithUnknownResult.add(key);
       const failedClaim = await this.writer.updateClaimStatus(claim, (current) =>
         withModifyError(current, error, this.currentTimestamp()),
       );

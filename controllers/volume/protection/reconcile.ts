@@ -59,12 +59,12 @@ export class Protection {
   async syncClaim(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const claim = this.claims.get(namespace, name);
-    const users = this.pods.byIndex(PODS_BY_CLAIM, key);
-    if (!claim || planClaimProtection(claim, users) === "leave") {
+    const podsUsingClaim = this.pods.byIndex(PODS_BY_CLAIM, key);
+    if (!claim || planClaimProtection(claim, podsUsingClaim) === "leave") {
       const isDeletionBlocked = claim?.metadata.deletionTimestamp && hasFinalizer(claim, CLAIM_PROTECTION);
-      const holders = isDeletionBlocked ? users.filter((pod) => podHoldsClaim(pod, claim)) : [];
+      const holders = isDeletionBlocked ? podsUsingClaim.filter((pod) => podHoldsClaim(pod, claim)) : [];
       this.claimNotes.record(key, isDeletionBlocked ? [explainProtectedClaim(claim, holders)] : undefined);
-      if (claim) await this.syncUnusedCondition(claim, users);
+      if (claim) await this.syncUnusedCondition(claim, podsUsingClaim);
       return;
     }
 

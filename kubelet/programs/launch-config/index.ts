@@ -39,23 +39,23 @@ function baseConfig(start: ContainerStart): LaunchConfig {
   const { podEnv, container } = start;
   const pod = podEnv.pod();
   const env = buildEnvironment(start);
-  const names = computePodHostname(pod, podEnv.dns.domain);
-  const expanded = (words: readonly string[] = []): readonly string[] =>
+  const podHostname = computePodHostname(pod, podEnv.dns.domain);
+  const expandVariables = (words: readonly string[] = []): readonly string[] =>
     words.map((word) => expand(word, (name) => env.get(name)));
   const gpus = containerGPUs(pod, container, podEnv.node(), podEnv.deviceClaim);
   const sysctls = pod.spec.securityContext?.sysctls ?? [];
   const { command, args, workingDir, stdin, stdinOnce, tty, terminationMessagePath, ports } = container;
   return {
     image: canonicalImage(container.image ?? ""),
-    ...(command?.length ? { command: expanded(command) } : {}),
-    ...(args?.length ? { args: expanded(args) } : {}),
+    ...(command?.length ? { command: expandVariables(command) } : {}),
+    ...(args?.length ? { args: expandVariables(args) } : {}),
     env,
     ...(workingDir ? { workingDir } : {}),
     ...resolveUser(container, pod.spec.securityContext),
-    hostname: kernelHostname(pod, names),
+    hostname: kernelHostname(pod, podHostname),
     address: pod.status?.podIP ?? "",
     ...(pod.spec.hostNetwork ? { ports: (ports ?? []).map(({ containerPort }) => containerPort) } : {}),
-    mounts: buildMounts(start, env, names),
+    mounts: buildMounts(start, env, podHostname),
     ...securitySettings(container, pod.spec.securityContext),
     ...(sysctls.length > 0
       ? { sysctls: new Map(sysctls.map(({ name, value }) => [name.replaceAll("/", "."), value])) }

@@ -49,13 +49,13 @@ function mountSourceKind(
 function mountSourcePath(
   { metadata: { uid } }: Pod,
   container: Container,
-  index: number,
+  mountIndex: number,
   volume: Volume,
   podEnv: PodEnvironment,
 ): string {
   const folder = `/var/lib/kubelet/pods/${uid}`;
-  if (container.volumeMounts?.[index].subPath)
-    return `${folder}/volume-subpaths/${volume.name}/${container.name}/${index}`;
+  if (container.volumeMounts?.[mountIndex].subPath)
+    return `${folder}/volume-subpaths/${volume.name}/${container.name}/${mountIndex}`;
   if (volume.hostPath) return volume.hostPath.path ?? "";
   const plugin = pluginOf(volume);
   if (plugin) return `${folder}/volumes/kubernetes.io~${plugin}/${volume.name}`;
@@ -71,11 +71,11 @@ export function mountPointErrorMessage(
   destination: string,
   cause: string,
 ): string {
-  const index = (container.volumeMounts ?? []).findIndex(
+  const mountIndex = (container.volumeMounts ?? []).findIndex(
     ({ mountPath = "" }) => normalizePath(mountPath) === destination,
   );
-  const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[index]?.name);
-  const source = volume ? mountSourcePath(pod, container, index, volume, podEnv) : destination;
+  const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[mountIndex]?.name);
+  const source = volume ? mountSourcePath(pod, container, mountIndex, volume, podEnv) : destination;
   return createErrorMessage(
     `error mounting "${source}" to rootfs at "${destination}": create mountpoint for ${destination} mount: make mountpoint "${destination}": ${cause.toLowerCase()}`,
   );
@@ -91,7 +91,7 @@ export function validateMountpoints(
   podEnv: PodEnvironment,
   { kindAt }: Pick<Containers, "kindAt">,
 ): string | undefined {
-  for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
+  for (const [mountIndex, mount] of (container.volumeMounts ?? []).entries()) {
     // Skip the service account token's mount to save time. Nearly every pod has it, and no image has files at its path.
     if (mount.mountPath === TOKEN_MOUNT) continue;
     const path = normalizePath(mount.mountPath ?? "");
@@ -102,7 +102,7 @@ export function validateMountpoints(
     const sourceKind = mountSourceKind(volume, mount, podEnv);
     if (!sourceKind || sourceKind === kindInImage) continue;
 
-    const source = mountSourcePath(pod, container, index, volume, podEnv);
+    const source = mountSourcePath(pod, container, mountIndex, volume, podEnv);
     return createErrorMessage(
       `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,
     );

@@ -105,15 +105,15 @@ function certificateFiles(
   pem: string,
   mode: number,
 ): VolumeFile[] {
-  const file = (path: string | undefined, content: string): VolumeFile[] =>
+  const fileIfRequested = (path: string | undefined, content: string): VolumeFile[] =>
     path ? [credentialFile(pod, posix.normalize(path), content, mode)] : [];
-  if (!podCertificate) return file(clusterTrustBundle?.path, pem);
+  if (!podCertificate) return fileIfRequested(clusterTrustBundle?.path, pem);
   // The PEM text has the private key first, and then the certificate chain.
   const chainStart = pem.indexOf("-----BEGIN CERTIFICATE-----");
   return [
-    ...file(podCertificate.credentialBundlePath, pem),
-    ...file(podCertificate.keyPath, pem.slice(0, chainStart)),
-    ...file(podCertificate.certificateChainPath, pem.slice(chainStart)),
+    ...fileIfRequested(podCertificate.credentialBundlePath, pem),
+    ...fileIfRequested(podCertificate.keyPath, pem.slice(0, chainStart)),
+    ...fileIfRequested(podCertificate.certificateChainPath, pem.slice(chainStart)),
   ];
 }
 

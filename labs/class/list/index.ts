@@ -36,9 +36,10 @@ function joinNameColumns(row: ListRow, columns: readonly number[], header: ListR
 }
 
 function withoutTitle(rows: readonly ListRow[]): readonly ListRow[] {
-  const [first = [], second = []] = rows.slice(0, 2).map((row) => row.filter(Boolean));
+  const [firstRowCells = [], secondRowCells = []] = rows.slice(0, 2).map((row) => row.filter(Boolean));
   // If "Table 2" follows, then "Table 1" is an entry of the list and not its title.
-  const isTitle = first.length === 1 && TITLE.test(first[0]) && !/^(?:table|표) 2$/i.test(second[0] ?? "");
+  const isTitle =
+    firstRowCells.length === 1 && TITLE.test(firstRowCells[0]) && !/^(?:table|표) 2$/i.test(secondRowCells[0] ?? "");
   return isTitle ? rows.slice(1) : rows;
 }
 

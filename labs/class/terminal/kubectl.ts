@@ -50,7 +50,7 @@ function pipeInput({ source }: Descriptor, child: SandboxedProcess): () => void 
   };
 }
 
-async function copy(process: Process, from: Readable | undefined, to: ProgramOutput): Promise<void> {
+async function copyOutput(process: Process, from: Readable | undefined, to: ProgramOutput): Promise<void> {
   if (!from) return;
   const chunks = from[Symbol.asyncIterator]() as AsyncIterator<Uint8Array>;
   for (;;) {
@@ -78,7 +78,10 @@ async function attach(process: Process, child: SandboxedProcess, hasTerminal: bo
   }
 
   try {
-    await Promise.all([copy(process, child.stdout, process.stdout), copy(process, child.stderr, process.stderr)]);
+    await Promise.all([
+      copyOutput(process, child.stdout, process.stdout),
+      copyOutput(process, child.stderr, process.stderr),
+    ]);
     return await process.until(child.exited);
   } finally {
     stopPiping?.();
@@ -87,7 +90,7 @@ async function attach(process: Process, child: SandboxedProcess, hasTerminal: bo
 }
 
 /** Whether a file is outside the home folder, where the sandbox cannot see it. */
-const isOutside = ({ files }: Process, home: string, file: string): boolean =>
+const isOutsideHome = ({ files }: Process, home: string, file: string): boolean =>
   files.kind(file) !== undefined && !isBelow(home, file.startsWith("/") ? file : files.folder);
 
 async function fail({ stderr }: Process, message: string): Promise<number> {
@@ -105,7 +108,7 @@ export const createKubectlProgram =
     const host = hostOf(process);
     const { home, editors } = host;
     const [, ...args] = process.args;
-    if (findFileArguments(args).some((file) => isOutside(process, home, file)))
+    if (findFileArguments(args).some((file) => isOutsideHome(process, home, file)))
       return fail(process, `only files in ${home} can be used`);
     if (isDiffCommand(args)) return runDiff(process, args.slice(1));
 

@@ -110,8 +110,8 @@ function fromJson(value: JqJson): JqJson {
   }
 }
 
-const flattened = (value: readonly JqJson[], depth: number): JqJson[] =>
-  value.flatMap((item) => (isArray(item) && depth > 0 ? flattened(item, depth - 1) : [item]));
+const flatten = (value: readonly JqJson[], depth: number): JqJson[] =>
+  value.flatMap((item) => (isArray(item) && depth > 0 ? flatten(item, depth - 1) : [item]));
 
 /** Pairs items with their keys from `sortKeys`, and sorts the pairs by key. */
 function sortByKeys(value: JqJson, sortKeys: JqJson): [item: JqJson, key: JqJson][] {
@@ -214,8 +214,8 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
     if (typeof value === "string") return [...value].reverse().join("");
     return value === null ? [] : [...requireArray(value, "cannot be reversed, as it is not an array")].reverse();
   },
-  "flatten/0": (value) => flattened(requireArray(value, "cannot be flattened"), Number.POSITIVE_INFINITY),
-  "flatten/1": (value, depth) => flattened(requireArray(value, "cannot be flattened"), requireNumber(depth)),
+  "flatten/0": (value) => flatten(requireArray(value, "cannot be flattened"), Number.POSITIVE_INFINITY),
+  "flatten/1": (value, depth) => flatten(requireArray(value, "cannot be flattened"), requireNumber(depth)),
   "transpose/0": (value) => {
     const rows = requireArray(value, "cannot be transposed") as readonly (readonly JqJson[])[];
     const columnCount = Math.max(0, ...rows.map((row) => row.length));

@@ -46,7 +46,7 @@ export class NanoText {
   /** Handles a key that moves the cursor or edits the text. Returns false for any other key. */
   press(key: string, pasted?: string): boolean {
     const isTyped = key === "paste" || [...key].length === 1;
-    if (!isTyped && !Object.hasOwn(KEYS, key)) {
+    if (!isTyped && !Object.hasOwn(ACTION_BY_KEY, key)) {
       this.lastKey = "";
       this.buffer.endUndoStep();
       return false;
@@ -54,7 +54,7 @@ export class NanoText {
     // A run of typed characters is one undo step. Every other key starts a new step.
     if (!isTyped || this.lastKey !== "typed") this.buffer.endUndoStep();
     if (isTyped) this.type(pasted ?? key);
-    else KEYS[key](this);
+    else ACTION_BY_KEY[key](this);
     this.lastKey = isTyped ? "typed" : key;
     return true;
   }
@@ -132,20 +132,20 @@ export class NanoText {
    * buffer.
    */
   cutOrCopy(key: "^K" | "Alt+6"): void {
-    const { buffer, marked, clip } = this;
+    const { buffer, marked: selection, clip } = this;
     const { line } = buffer.cursor;
     const afterLine = line + 1 === buffer.lines.length ? buffer.last : { line: line + 1, column: 0 };
-    const [from, to] = marked ?? [{ line, column: 0 }, afterLine];
+    const [from, to] = selection ?? [{ line, column: 0 }, afterLine];
 
     const text = buffer.text(from, to);
-    const shouldAppend = this.lastKey === key && !marked;
+    const shouldAppend = this.lastKey === key && !selection;
     if (text !== "") clip.text = shouldAppend ? clip.text + text : text;
 
     if (key === "^K") {
       this.moveTo(from);
       this.mark = undefined;
       this.remove(to);
-    } else if (!marked) {
+    } else if (!selection) {
       this.moveTo(afterLine);
     }
     this.mark = undefined;
@@ -200,6 +200,6 @@ const KEY_BINDINGS: readonly (readonly [keys: string, action: NanoTextAction])[]
   ["Alt+a Alt+A ^^", (text) => text.toggleMark()],
 ];
 
-const KEYS: Readonly<Record<string, NanoTextAction>> = Object.fromEntries(
+const ACTION_BY_KEY: Readonly<Record<string, NanoTextAction>> = Object.fromEntries(
   KEY_BINDINGS.flatMap(([keys, action]) => keys.split(" ").map((key) => [key.replace("-", " "), action])),
 );

@@ -94,7 +94,7 @@ function bracketObject(vi: ViSession, isAround: boolean, open: string): ViRange 
   return { from: { ...from, column: from.column + 1 }, to, isLinewise: false };
 }
 
-function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
+function paragraphObject({ lines, cursor }: ViSession, isAround: boolean): ViRange {
   const isEmpty = (line: number): boolean => /^\s*$/.test(lines[line]);
   const startsOnEmptyLine = isEmpty(cursor.line);
   let from = cursor.line;
@@ -115,7 +115,7 @@ function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
 export function objectAt(vi: ViSession, isAround: boolean, key: string): ViRange | undefined {
   if (key === "w" || key === "W") return wordObject(vi, isAround, key === "W");
   if (/^["'`]$/.test(key)) return quoteObject(vi, isAround, key);
-  if (key === "p") return paragraphAt(vi, isAround);
+  if (key === "p") return paragraphObject(vi, isAround);
   return Object.hasOwn(OPENING_BRACKET_BY_KEY, key)
     ? bracketObject(vi, isAround, OPENING_BRACKET_BY_KEY[key])
     : undefined;
