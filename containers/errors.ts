@@ -39,8 +39,8 @@ export const isErrno = (code: unknown): code is Errno => typeof code === "string
  */
 export class SystemError extends Error {
   /**
-   * Pass `reason` if the call fails only because of a limitation of the host, and would work on a real node. It is
-   * appended to the message.
+   * `reason` is appended to the message. Pass it if the call fails only because of a limitation of the host, and would
+   * work on a real node.
    */
   constructor(
     readonly code: Errno,
@@ -73,7 +73,7 @@ export class OutOfMemory extends Error {
   }
 }
 
-/** Unwinds a program whose process has ended. Code that catches it must rethrow it. */
+/** Thrown to stop a program whose process has ended. A `catch` block must always rethrow this error. */
 export class ProcessEnded extends Error {
   constructor() {
     super("the process has ended");

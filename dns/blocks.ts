@@ -28,8 +28,9 @@ const refused = emptyAnswer(RCODE.REFUSED, { fixed: true });
 /** Whether a plugin comes later in the chain than `prometheus`, the plugin that counts queries. */
 export const followsMetricsPlugin = (name: string): boolean => ORDER.indexOf(name) > ORDER.indexOf("prometheus");
 
+/** Combines plugins into one handler, in which each plugin can pass a request on to the next. */
 function chain(plugins: readonly DnsPlugin[]): DnsHandler {
-  // source: CoreDNS plugin.NextOrFailure
+  // This handler runs if even the last plugin passes the request on. Source: CoreDNS plugin.NextOrFailure.
   const noNextPlugin: DnsHandler = () =>
     emptyAnswer(RCODE.SERVFAIL, { error: `plugin/${plugins.at(-1)?.name}: no next plugin found`, fixed: true });
   return plugins.reduceRight<DnsHandler>((next, plugin) => (request) => plugin.serve(request, next), noNextPlugin);
@@ -62,7 +63,8 @@ export class Blocks {
   route(name: string, type: number): DnsRoute {
     let dsRoute: DnsRoute | undefined;
     // Try each suffix of the name, longest first. A DS query continues past a match, to find a parent zone.
-    for (let suffix = name; ; ) {
+    let suffix = name;
+    for (;;) {
       const match = this.#routes.get(suffix);
       if (match && type !== TYPE.DS) return match;
       if (suffix === "") return dsRoute ?? match ?? this.#noRoute;

@@ -20,7 +20,7 @@ export interface NameFaults {
 export function withFaults(exchange: DnsExchange, faults: NameFaults): DnsExchange {
   return (bytes, transport, peer) => {
     if (faults.isEmpty) return exchange(bytes, transport, peer);
-    const query = parseQuery(bytes, transport, true)?.query;
+    const query = parseQuery(bytes, transport, /* anyClass */ true)?.query;
     const fault = query && faults.choose(joinLabels(query.question.labels).toLowerCase());
     if (!fault) return exchange(bytes, transport, peer);
     return fault === "silent" ? undefined : encodeResponse(query, emptyAnswer(RCODE[fault]));

@@ -17,6 +17,7 @@ function parsePeer(text: string): DnsPeer {
 function isRejected(bytes: Buffer): boolean {
   const incoming = parseQuery(bytes, "tcp");
   if (!incoming) return true;
+  // For some invalid messages, `parseQuery` returns a ready-made error reply instead of a query.
   if (!("reply" in incoming) || !incoming.reply) return false;
   // The response code is the low four bits of the header's fourth byte.
   const rcode = incoming.reply[3] & 15;

@@ -21,14 +21,18 @@ export function createSubnets(services = "10.96.0.0/16"): Subnets {
   const serviceRange = parseCIDRSloppy(services);
   const isFree = (second: number): boolean =>
     !serviceRange || !overlaps(parseCIDRSloppy(`10.${second}.0.0/16`) as ParsedCIDR, serviceRange);
-  // Computed lazily: the first 256 subnets are always in 10.244.0.0/16, whatever the Service CIDR is.
+
+  // The list is built on first use. Small clusters never need it, because their subnets all fit in 10.244.0.0/16.
   let cachedOctets: readonly number[] | undefined;
-  /** The second octets of the usable /16 blocks: 244 first, then upwards modulo 256. */
-  const secondOctets = (): readonly number[] =>
-    (cachedOctets ??= [
+  /** Returns the second octet of each usable /16 block, in the order 244, 245, …, 255, 0, …, 243. */
+  const secondOctets = (): readonly number[] => {
+    cachedOctets ??= [
       DEFAULT_SECOND_OCTET,
       ...Array.from({ length: 255 }, (_, i) => (DEFAULT_SECOND_OCTET + 1 + i) % 256).filter(isFree),
-    ]);
+    ];
+    return cachedOctets;
+  };
+
   return {
     get count() {
       return 256 * secondOctets().length;

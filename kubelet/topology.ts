@@ -21,25 +21,27 @@ const isServingTerminating = ({ conditions }: Endpoint): boolean =>
   conditions?.serving !== false && conditions?.terminating === true;
 
 /**
- * Applies topology hints. Hints are ignored unless every endpoint has them and at least one matches the client's node
- * or zone.
+ * Returns the endpoints that are hinted for the client's node or zone, whose name is `clientLocation`. Returns
+ * undefined unless every endpoint has such hints and at least one of them matches.
  */
-function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin): readonly ServiceEndpoint[] {
-  const includesName = (list: readonly { readonly name: string }[] | undefined, name: string | undefined): boolean =>
-    list?.some((hint) => hint.name === name) === true;
-  const hintKinds = [
-    {
-      isHinted: ({ hints }: Endpoint) => (hints?.forNodes?.length ?? 0) > 0,
-      matchesClient: ({ hints }: Endpoint) => includesName(hints?.forNodes, node),
-    },
-    {
-      isHinted: ({ hints }: Endpoint) => (hints?.forZones?.length ?? 0) > 0,
-      matchesClient: ({ hints }: Endpoint) => includesName(hints?.forZones, zone),
-    },
-  ];
-  for (const { isHinted, matchesClient } of hintKinds)
-    if (ready.every(isHinted) && ready.some(matchesClient)) return ready.filter(matchesClient);
-  return ready;
+function filterByHint(
+  endpoints: readonly ServiceEndpoint[],
+  hintType: "forNodes" | "forZones",
+  clientLocation: string | undefined,
+): readonly ServiceEndpoint[] | undefined {
+  const hintsOf = ({ hints }: Endpoint): readonly { readonly name: string }[] => hints?.[hintType] ?? [];
+  if (endpoints.some((endpoint) => hintsOf(endpoint).length === 0)) return undefined;
+  const matching = endpoints.filter((endpoint) => hintsOf(endpoint).some(({ name }) => name === clientLocation));
+  return matching.length > 0 ? matching : undefined;
+}
+
+/** Narrows the endpoints by their topology hints. Node hints take precedence over zone hints. */
+const applyHints = (ready: readonly ServiceEndpoint[], { node, zone }: TrafficOrigin): readonly ServiceEndpoint[] =>
+  filterByHint(ready, "forNodes", node) ?? filterByHint(ready, "forZones", zone) ?? ready;
+
+function preferReady(endpoints: readonly ServiceEndpoint[]): readonly ServiceEndpoint[] {
+  const ready = endpoints.filter(isReady);
+  return ready.length > 0 ? ready : endpoints.filter(isServingTerminating);
 }
 
 /**
@@ -50,12 +52,9 @@ export function selectEndpoints(
   endpoints: readonly ServiceEndpoint[],
   origin: TrafficOrigin,
 ): readonly ServiceEndpoint[] | "elsewhere" {
-  const preferReady = (endpoints: readonly ServiceEndpoint[]): readonly ServiceEndpoint[] => {
-    const ready = endpoints.filter(isReady);
-    return ready.length > 0 ? ready : endpoints.filter(isServingTerminating);
-  };
   const usable = preferReady(endpoints);
-  if (!origin.isLocal) return usable.length > 0 && usable.every(isReady) ? filterByHints(usable, origin) : usable;
+  if (!origin.isLocal) return usable.some(isReady) ? applyHints(usable, origin) : usable;
+
   const local = preferReady(endpoints.filter(({ nodeName }) => nodeName === origin.node));
   return local.length === 0 && usable.length > 0 ? "elsewhere" : local;
 }

@@ -73,6 +73,7 @@ function statusError(code: number, reason: string, message: string, details?: St
   status.code = code;
   return new ApiError(status);
 }
+
 const statusDetails = (resource: GroupResource, name: string): StatusDetails => {
   const details: StatusDetails = {};
   if (name) details.name = name;
@@ -88,9 +89,11 @@ export const notFound = (resource: GroupResource, name: string): ApiError =>
     `${qualifiedResource(resource)} ${quote(name)} not found`,
     statusDetails(resource, name),
   );
+
 /** The 404 for an unknown resource in a known group. */
 export const unknownResource = (): ApiError =>
   statusError(404, "NotFound", "the server could not find the requested resource", {});
+
 export const alreadyExists = (resource: GroupResource, name: string): ApiError =>
   statusError(
     409,
@@ -98,6 +101,7 @@ export const alreadyExists = (resource: GroupResource, name: string): ApiError =
     `${qualifiedResource(resource)} ${quote(name)} already exists`,
     statusDetails(resource, name),
   );
+
 export const conflict = (resource: GroupResource, name: string, reason: string): ApiError =>
   statusError(
     409,
@@ -105,19 +109,24 @@ export const conflict = (resource: GroupResource, name: string, reason: string):
     `Operation cannot be fulfilled on ${qualifiedResource(resource)} ${quote(name)}: ${reason}`,
     statusDetails(resource, name),
   );
+
 /** The message of a conflict between two writes. */
 export const OPTIMISTIC_LOCK =
   "the object has been modified; please apply your changes to the latest version and try again";
+
 export function forbidden(resource: GroupResource, name: string, reason: string): ApiError {
   const subject = name ? `${qualifiedResource(resource)} ${quote(name)}` : qualifiedResource(resource);
   const message = resource.resource === "" ? `forbidden: ${reason}` : `${subject} is forbidden: ${reason}`;
   return statusError(403, "Forbidden", message, statusDetails(resource, name));
 }
+
 export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
 export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Unauthorized");
+
 /** The 405 for an HTTP method that a resource does not support. */
 export const methodNotSupported = (): ApiError =>
   statusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
+
 /**
  * The error for an unsupported verb on a supported HTTP method, such as watching a list-only resource. Source:
  * errors.NewMethodNotSupported.
@@ -129,27 +138,34 @@ export const actionNotSupported = (resource: GroupResource, action: string): Api
     `${action} is not supported on resources of kind ${quote(qualifiedResource(resource))}`,
     statusDetails(resource, ""),
   );
+
 export const notAcceptable = (accepted: readonly string[]): ApiError =>
   statusError(406, "NotAcceptable", `only the following media types are accepted: ${accepted.join(", ")}`);
+
 export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
   statusError(
     415,
     "UnsupportedMediaType",
     `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`,
   );
+
 /** The 410 for reading a compacted revision, optionally with a new continue token. */
 export const expired = (message: string, freshContinue?: string): ApiError => {
   const error = statusError(410, "Expired", message);
   if (freshContinue !== undefined) error.status.metadata.continue = freshContinue;
   return error;
 };
+
 /** Creates a 500 with the message `Internal error occurred: …`, as Go's NewInternalError does. */
 export const internalError = (reason: string): ApiError =>
   statusError(500, "InternalError", `Internal error occurred: ${reason}`, { causes: [{ message: reason }] });
+
 /** Creates a 500 that has no `reason` field and adds no prefix to the message. */
 export const bareError = (message: string): ApiError => statusError(500, "", message);
+
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>
   statusError(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});
+
 /** The 504 for reading a revision that does not exist yet. */
 export const tooLargeResourceVersion = (requested: number | bigint, current: number): ApiError =>
   statusError(504, "Timeout", `Timeout: Too large resource version: ${requested}, current: ${current}`, {
@@ -164,6 +180,7 @@ interface InvalidSubject {
   readonly group: string;
   readonly kind: string;
 }
+
 /**
  * Creates a 422 from a list of field errors. If there are several, the message lists them as `[a, b]`. Source:
  * errors.NewInvalid, utilerrors.Aggregate (which drops duplicates).
@@ -181,9 +198,11 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   const tail = texts.length === 0 ? "" : `: ${summary}`;
   return statusError(422, "Invalid", `${description} ${quote(name)} is invalid${tail}`, details);
 }
+
 /** The error for a kube-apiserver feature that mockube does not implement. */
 export const notImplemented = (feature: string): ApiError =>
   statusError(501, "NotImplemented", `mockube does not support ${feature}`, {});
+
 /** A 404 for a resource that mockube does not implement, with a message that explains why. */
 export const resourceNotImplemented = (resource: string): ApiError =>
   statusError(
@@ -192,6 +211,7 @@ export const resourceNotImplemented = (resource: string): ApiError =>
     `the server could not find the requested resource: mockube does not serve ${resource}`,
     {},
   );
+
 /** Creates an ApiError from an explicit code, reason, message and details. */
 export const customError = statusError;
 

@@ -6,7 +6,9 @@ import { ClusterHistory, type HistoryChange, type HistoryStart } from "./history
 export interface HistoryListener {
   /** Called with a new history each time the stream connects or reconnects. */
   begin(history: ClusterHistory): void;
+  /** Called after new changes were added to the history. */
   changed(): void;
+  /** Called when the connection is lost, before each attempt to reconnect. */
   lost(): void;
   /** Called when the server rejects the token. */
   refused(message: string): void;

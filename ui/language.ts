@@ -23,12 +23,13 @@ export const offeredLanguages = (lab?: LabLanguages): readonly string[] => [
 export const presetOf = (lab?: LabLanguages): string | undefined => (lab?.isLanguageSet ? lab.language : undefined);
 
 /**
- * Picks the language from the user's choice, `--language`, the browser and the server's locale, in that order. A new
- * `--language` value overrides an older choice, because the flag would otherwise never take effect again.
+ * Picks the language from the user's choice, `--language`, the browser and the server's locale, in that order.
  */
 export function pickLanguage(choice: LanguageChoice, browser: readonly string[], lab?: LabLanguages): string {
   const preset = presetOf(lab);
-  const chosen = preset === undefined || preset === choice.overrides ? choice.language : undefined;
+  // Ignore a choice that was made under another `--language` value. Otherwise the flag would never take effect again.
+  const isChoiceCurrent = preset === undefined || preset === choice.overrides;
+  const chosen = isChoiceCurrent ? choice.language : undefined;
   const offered = offeredLanguages(lab);
   const wanted = [chosen, preset, ...browser.map((tag) => tag.split("-")[0]), lab?.language];
   return wanted.find((language) => language !== undefined && offered.includes(language)) ?? "en";

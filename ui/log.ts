@@ -4,8 +4,9 @@ import type { PageApi } from "./api.js";
 import { whileVisible } from "./follow.js";
 import { pathOf } from "./paths.js";
 
-/** The maximum number of log lines shown. Older lines are dropped. */
+/** When the log grows to twice this many lines, only this many of the newest are kept. */
 const MAX_LINES = 500;
+/** The number of existing lines to load at the start. */
 const TAIL_LINES = 200;
 const FLUSH_DELAY_MS = 100;
 
@@ -26,6 +27,7 @@ export function followLog(server: PageApi, { pod, container, onLines }: LogReque
     tailLines: String(TAIL_LINES),
     ...(container ? { container } : {}),
   });
+
   async function read(visible: AbortSignal): Promise<void> {
     let lines: string[] = [];
     let isFlushScheduled = false;
@@ -45,6 +47,7 @@ export function followLog(server: PageApi, { pod, container, onLines }: LogReque
       if (!visible.aborted) onLines([(error as Error).message]);
     }
   }
+
   whileVisible((visible) => void read(visible), controller.signal);
   return () => controller.abort();
 }

@@ -9,11 +9,12 @@ import { takeToken } from "./token.js";
 useTheme();
 // Opening another link in this tab changes only the URL fragment, so force a reload to use its token.
 addEventListener("hashchange", () => location.reload());
+
 const root = document.getElementById("page") as HTMLElement;
 const token = takeToken();
 const server = createPageApi(token, location.origin);
 if (token === "" && (await hasJoinPage(server))) {
   // Setting the fragment reloads the page with the learner's token.
-  showJoinPage(root, server, (found) => void location.assign(`/#${found}`));
+  showJoinPage(root, server, (learnerToken) => void location.assign(`/#${learnerToken}`));
 } else if (opensBoard(token)) startBoard(root, server);
 else startApp(root, server, undefined, token);

@@ -9,8 +9,11 @@ const API_PREFIXES: ReadonlyMap<string, string> = new Map([
   ...["Ingress", "NetworkPolicy"].map((kind) => [kind, "/apis/networking.k8s.io/v1"] as const),
 ]);
 
-const pluralOf = (kind: string): string =>
-  (kind.endsWith("y") ? `${kind.slice(0, -1)}ies` : `${kind}${kind.endsWith("s") ? "es" : "s"}`).toLowerCase();
+function pluralOf(kind: string): string {
+  const singular = kind.toLowerCase();
+  if (kind.endsWith("y")) return `${singular.slice(0, -1)}ies`;
+  return kind.endsWith("s") ? `${singular}es` : `${singular}s`;
+}
 
 /** Returns an object's API path, or undefined for a kind that the page does not load. */
 export function pathOf(key: string): string | undefined {
@@ -24,5 +27,10 @@ export function pathOf(key: string): string | undefined {
 /** Returns the path of an object's explanation in the given language. */
 export function whyPath(key: string, language: string): string {
   const { kind, namespace, name } = parseSummaryKey(key);
-  return `/mockube/why?${new URLSearchParams({ object: `${kind.toLowerCase()}/${name}`, ...(namespace ? { namespace } : {}), language })}`;
+  const query = new URLSearchParams({
+    object: `${kind.toLowerCase()}/${name}`,
+    ...(namespace ? { namespace } : {}),
+    language,
+  });
+  return `/mockube/why?${query}`;
 }

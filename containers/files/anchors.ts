@@ -23,6 +23,7 @@ export class Anchors<T> {
     this.byPath.delete(path);
   }
 
+  /** Updates the anchors of a renamed folder and of all folders below it. */
   move(from: string, to: string): void {
     for (const [path, anchor] of [...this.byPath]) {
       if (path !== from && !path.startsWith(`${from}/`)) continue;

@@ -14,6 +14,7 @@ interface ControlGroup {
 }
 
 const CPU_PERIOD_MICROS = 100_000;
+const MIN_CPU_SHARES = 2;
 /** The memory usage reported for each process, in bytes. mockube does not measure it. */
 const BYTES_PER_PROCESS = 4 * 1024 * 1024;
 
@@ -23,7 +24,7 @@ const BYTES_PER_PROCESS = 4 * 1024 * 1024;
  * ConvertCPUSharesToCgroupV2Value.
  */
 function sharesToWeight(shares: number): number {
-  if (shares <= 2) return 1;
+  if (shares <= MIN_CPU_SHARES) return 1;
   if (shares >= 262_144) return 10_000;
   const log = Math.log2(shares);
   return Math.ceil(10 ** ((log * log + 125 * log) / 612 - 7 / 34));
@@ -42,7 +43,7 @@ export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): Co
     "cgroup.type": () => "domain",
     "cpu.max": () => `${limits().cpuQuota ?? "max"} ${CPU_PERIOD_MICROS}`,
     "cpu.stat": () => "usage_usec 0\nuser_usec 0\nsystem_usec 0\nnr_periods 0\nnr_throttled 0\nthrottled_usec 0",
-    "cpu.weight": () => sharesToWeight(limits().cpuShares ?? 2),
+    "cpu.weight": () => sharesToWeight(limits().cpuShares ?? MIN_CPU_SHARES),
     "memory.current": () => processCount() * BYTES_PER_PROCESS,
     "memory.events": () => events,
     "memory.high": () => "max",

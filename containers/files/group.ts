@@ -1,16 +1,18 @@
 import type { FileTreeNode } from "./node.js";
 
 const SETGID = 0o2000;
+const OWNER_AND_GROUP_READ = 0o440;
+const OWNER_AND_GROUP_READ_WRITE = 0o660;
+const OWNER_AND_GROUP_EXECUTE = 0o110;
 
 /**
  * Returns `mode` with the permission bits added that a pod's fsGroup requires. Source: pkg/volume/volume_linux.go,
  * changeFilePermission.
  */
 export function fsGroupMode(mode: number, isFolder: boolean, isReadOnly: boolean): number {
-  // Give the owner and the group read access, plus write access if the volume is writable. Folders also get setgid and
-  // execute (0o110).
-  const bits = isReadOnly ? 0o440 : 0o660;
-  return mode | bits | (isFolder ? SETGID | 0o110 : 0);
+  const accessBits = isReadOnly ? OWNER_AND_GROUP_READ : OWNER_AND_GROUP_READ_WRITE;
+  const folderBits = isFolder ? SETGID | OWNER_AND_GROUP_EXECUTE : 0;
+  return mode | accessBits | folderBits;
 }
 
 /**
@@ -19,14 +21,18 @@ export function fsGroupMode(mode: number, isFolder: boolean, isReadOnly: boolean
  */
 export function applyFsGroup(root: FileTreeNode, gid: number): void {
   const { mode, gid: currentGid } = root.stat();
-  if (currentGid === gid && fsGroupMode(mode, true, false) === mode) return;
+  const requiredMode = fsGroupMode(mode, /* isFolder */ true, /* isReadOnly */ false);
+  if (currentGid === gid && mode === requiredMode) return;
   setGroupRecursively(root, gid);
 }
 
 function setGroupRecursively(node: FileTreeNode, gid: number): void {
-  // Change children before their parent. If this fails midway, the root still mismatches, so the next start retries.
-  if (node.kind === "directory") for (const name of node.names()) setGroupRecursively(node.child(name) ?? node, gid);
+  // Change children before their parent, so that the root changes last. If an error interrupts the walk, the next start
+  // finds the root unchanged and tries again.
+  if (node.kind === "directory") {
+    for (const name of node.names()) setGroupRecursively(node.child(name) ?? node, gid);
+  }
   const { uid, mode } = node.stat();
   node.setOwner(uid, gid);
-  if (node.kind !== "link") node.setMode(fsGroupMode(mode, node.kind === "directory", false));
+  if (node.kind !== "link") node.setMode(fsGroupMode(mode, node.kind === "directory", /* isReadOnly */ false));
 }

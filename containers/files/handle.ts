@@ -41,6 +41,7 @@ export class OpenFile implements Handle {
     this.node.truncate(size);
   }
 
+  /** Detaches the file from its process without closing it. */
   keep(): void {
     this.onRelease(this);
   }

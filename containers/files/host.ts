@@ -6,7 +6,7 @@ import { join } from "node:path";
 export interface HostNameRules {
   /** Whether the host ignores differences in case or Unicode normalization when it looks up a name. */
   readonly hasAliases: boolean;
-  /** Whether the host may reject or alter names that fail `isPortableName`, as FAT and HFS+ do. */
+  /** Whether the host may reject or alter names with non-ASCII or reserved characters, as FAT and HFS+ do. */
   readonly changesNames: boolean;
 }
 
@@ -48,6 +48,7 @@ function probeNameRules(folder: string): HostNameRules | undefined {
   }
 }
 
+/** Creates a subfolder with this name, and returns whether the file system stored the name unchanged. */
 function keepsName(folder: string, name: string): boolean {
   try {
     mkdirSync(join(folder, name));
@@ -70,7 +71,7 @@ const isWindows = process.platform === "win32";
 
 export const THIS_HOST: HostFileSystem = {
   isWindows,
-  // Windows always has aliases, including short names such as PROGRA~1.
+  // On Windows a file always has several names: case is ignored, and there are short names such as PROGRA~1.
   nameRules: isWindows ? () => ({ hasAliases: true, changesNames: false }) : probeNameRules,
   lstat(path) {
     const stats = lstatSync(path, { throwIfNoEntry: false });

@@ -10,6 +10,7 @@ export interface FileEntry {
   readonly uid: number;
   readonly gid: number;
   readonly content: string | Uint8Array;
+  /** The simulated program that runs when the file is executed. */
   readonly program?: Program;
 }
 
@@ -52,6 +53,7 @@ export const file = (
   gid,
   content,
 });
+
 export const executable = (program: Program): FileEntry => ({
   kind: "file",
   mode: 0o755,
@@ -60,7 +62,9 @@ export const executable = (program: Program): FileEntry => ({
   content: "\x7fELF",
   program,
 });
+
 export const link = (target: string): LinkEntry => ({ kind: "link", target });
+
 export const folder = (
   entries: Readonly<Record<string, LayerEntry>>,
   { mode = 0o755, uid = 0, gid = 0 }: EntryPermissions = {},
@@ -81,10 +85,8 @@ export function mergeFolders(below: FolderEntry, above: FolderEntry): FolderEntr
   const entries = new Map(Object.entries(below.entries));
   for (const [name, entry] of Object.entries(above.entries)) {
     const existing = entries.get(name);
-    entries.set(
-      name,
-      existing?.kind === "directory" && entry.kind === "directory" ? mergeFolders(existing, entry) : entry,
-    );
+    const areBothFolders = existing?.kind === "directory" && entry.kind === "directory";
+    entries.set(name, areBothFolders ? mergeFolders(existing, entry) : entry);
   }
   // Use Object.fromEntries, because assigning a file named `__proto__` would set the prototype.
   return { ...above, entries: Object.fromEntries(entries) };

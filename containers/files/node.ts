@@ -68,8 +68,11 @@ export interface VolumeDiskLocation {
 export interface ContainerVolume {
   /** The volume's root. Do not cache it, because a projected volume replaces its root when it is updated. */
   readonly root: FileNode | FolderNode;
+  /** The device's name, such as `/dev/sda1`. */
   readonly device: string;
+  /** The file system type, such as `ext4`. */
   readonly type: string;
+  /** Returns the capacity and the usage, in bytes. */
   space(): { readonly size: number; readonly used: number };
   /** The volume's location on a disk, for mount propagation. */
   readonly onDisk?: VolumeDiskLocation | undefined;

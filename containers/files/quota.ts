@@ -22,8 +22,10 @@ export class FileQuota {
    */
   reserve(bytes: number, entries = 0): void {
     const { bytes: maxBytes = Number.POSITIVE_INFINITY, entries: maxEntries = Number.POSITIVE_INFINITY } = this.limits;
-    if ((bytes > 0 && this.bytes + bytes > maxBytes) || (entries > 0 && this.entries + entries > maxEntries))
-      throw new SystemError("ENOSPC");
+    const exceedsBytes = bytes > 0 && this.bytes + bytes > maxBytes;
+    const exceedsEntries = entries > 0 && this.entries + entries > maxEntries;
+    if (exceedsBytes || exceedsEntries) throw new SystemError("ENOSPC");
+
     this.parent?.reserve(bytes, entries);
     this.bytes += bytes;
     this.entries += entries;

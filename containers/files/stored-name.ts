@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 
 /** Windows treats these names as devices, with any extension. */
 const DEVICE = /^(?:con|prn|aux|nul|conin\$|conout\$|(?:com|lpt)[\d\xb9\xb2\xb3]) *(?:\.|$)/i;
+/** Matches an escaped name: the percent-encoded text, `~`, and a hash. */
 const ESCAPED = /^(.+)~[0-9a-f]{16}$/;
 
 /** Whether a string is a valid Linux file name, excluding `.` and `..`. */
@@ -18,7 +19,7 @@ export const isLinuxName = (name: string): boolean => !/^\.{0,2}$|[/\0]/.test(na
 export const isWindowsName = (name: string): boolean =>
   !/[^ -\uffff]|[<>:"/\\|?*]|[. ]$/.test(name) && !DEVICE.test(name);
 
-/** Whether every file system stores a name as it is. */
+/** Whether every file system stores a name unchanged. The name must be printable ASCII, and valid on Windows. */
 export const isPortableName = (name: string): boolean => isWindowsName(name) && !/[^ -~]/.test(name);
 
 const percentEncode = (text: string): string =>
@@ -29,13 +30,14 @@ const percentEncode = (text: string): string =>
  * that differ only in case, and keeps ordinary names from being mistaken for escaped ones.
  */
 export function escapeName(name: string): string {
+  // Encode non-ASCII, control and reserved characters. Also encode the first letter of a Windows device name.
   const text = name
     .replace(/[^ -~]|[%<>:"\\|?*]/gu, percentEncode)
     .replace(DEVICE, (device) => percentEncode(device[0]) + device.slice(1));
   return `${text}~${createHash("sha256").update(name).digest("hex").slice(0, 16)}`;
 }
 
-/** Reverses `escapeName`. Returns a name that was not escaped unchanged. */
+/** Reverses `escapeName`. A name that was not escaped is returned unchanged. */
 export function unescapeName(stored: string): string {
   const text = ESCAPED.exec(stored)?.[1];
   if (text === undefined) return stored;

@@ -1,6 +1,6 @@
 /** `/proc/sys`: the kernel settings that scripts and programs read. */
-import { type FolderContents, generatedFile, generatedFolder } from "./generated.js";
-import type { FolderNode } from "./node.js";
+import { generatedFile, generatedFolder } from "./generated.js";
+import type { FileTreeNode, FolderNode } from "./node.js";
 
 /** The kernel version that the nodes report. */
 export const KERNEL_RELEASE = "6.12.0";
@@ -55,19 +55,21 @@ export function sysctlFolder(kernel: KernelSettings, prefix = ""): FolderNode {
     if (name === "kernel.random.uuid") return crypto.randomUUID();
     return sysctls.get(name) ?? (name === "kernel.hostname" ? hostname : SETTINGS[name]);
   };
+  const writeSetting = (name: string, text: string): void => {
+    // The parts of a value are separated by tabs.
+    sysctls.set(name, text.trim().replace(/\s+/g, "\t"));
+  };
+
+  /** Returns the folder entry that leads to a setting: either the setting's file, or the next subfolder. */
+  const entryFor = (name: string): [childName: string, node: FileTreeNode] => {
+    const [childName, ...descendants] = name.slice(prefix.length).split(".");
+    if (descendants.length > 0) return [childName, sysctlFolder(kernel, `${prefix}${childName}.`)];
+    const change = isPrivileged ? (text: string) => writeSetting(name, text) : undefined;
+    return [childName, generatedFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
+  };
+
   return generatedFolder(() => {
-    const entries: FolderContents = Object.fromEntries(
-      [...new Set([...NAMES, ...sysctls.keys()])]
-        .filter((name) => name.startsWith(prefix))
-        .map((name) => {
-          const [childName, ...descendants] = name.slice(prefix.length).split(".");
-          if (descendants.length > 0) return [childName, sysctlFolder(kernel, `${prefix}${childName}.`)];
-          const change = isPrivileged
-            ? (text: string) => void sysctls.set(name, text.trim().replace(/\s+/g, "\t"))
-            : undefined;
-          return [childName, generatedFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
-        }),
-    );
-    return entries;
+    const names = [...new Set([...NAMES, ...sysctls.keys()])].filter((name) => name.startsWith(prefix));
+    return Object.fromEntries(names.map(entryFor));
   });
 }

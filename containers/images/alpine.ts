@@ -46,13 +46,22 @@ const GROUPS = [
   "nobody:x:65534:",
 ];
 
+/** Commands that mockube has, but the alpine image does not. */
 const MISSING_COMMANDS =
   "b2sum column curl dig dircolors file fmt groupadd groupdel host httpd join jq nano sha224sum sha384sum telnet useradd userdel usermod vim";
 
-const PERIODS = ["15min", "hourly", "daily", "weekly", "monthly"];
+/** The cron schedule of each folder in /etc/periodic. */
+const SCHEDULES: Readonly<Record<string, string>> = {
+  "15min": "*/15\t*\t*\t*\t*",
+  hourly: "0\t*\t*\t*\t*",
+  daily: "0\t2\t*\t*\t*",
+  weekly: "0\t3\t*\t*\t6",
+  monthly: "0\t5\t1\t*\t*",
+};
+const PERIODS = Object.keys(SCHEDULES);
 const CRONTAB = `# do daily/weekly/monthly maintenance
 # min	hour	day	month	weekday	command
-${["*/15	*	*	*	*", "0	*	*	*	*", "0	2	*	*	*", "0	3	*	*	6", "0	5	1	*	*"].map((times, i) => `${times}	run-parts /etc/periodic/${PERIODS[i]}\n`).join("")}
+${PERIODS.map((period) => `${SCHEDULES[period]}\trun-parts /etc/periodic/${period}\n`).join("")}
 `;
 const CRON = folder({
   etc: folder({

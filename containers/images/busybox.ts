@@ -45,8 +45,8 @@ const busybox = (): Image => ({
 });
 
 /**
- * The image for busybox 1.28 and earlier, whose nslookup uses the search list normally. That is why DNS tutorials ask
- * for `busybox:1.28`.
+ * The image for busybox 1.28 and earlier. Unlike in later versions, nslookup applies the DNS search domains as other
+ * programs do. That is why DNS tutorials ask for `busybox:1.28`.
  */
 const legacyBusybox = (): Image => {
   const base = busybox();

@@ -22,6 +22,6 @@ export function assignDataOwner(files: ProcessFiles, folder: string, accountName
   if (files.user.uid !== 0 || !account) return;
   makeFolders(files, posix.dirname(folder));
   if (files.kind(folder)) changeOwnerRecursively(files, files.real(folder), account.id);
-  const [, , , gid] = account.fields;
+  const [_name, _password, _uid, gid] = account.fields;
   files.newFileOwner = { uid: account.id, gid: Number(gid) };
 }

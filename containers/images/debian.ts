@@ -34,19 +34,27 @@ export const DEBIAN_LACKS =
 export const DEBIAN_FOLDERS = ["boot", "lib64", "media", "mnt", "opt", "run", "srv"];
 export const APT = installed({ apt: installer, "apt-get": installer });
 
+type DebianCodename = keyof typeof RELEASES;
+
+const majorVersionOf = (codename: DebianCodename): string => RELEASES[codename].split(".")[0];
+
+/** Finds the release for a tag such as `bookworm-slim`, `12.12` or `12-slim`. Defaults to the newest release. */
+function findCodename(tag: string): DebianCodename {
+  const codenames = Object.keys(RELEASES) as DebianCodename[];
+  const [tagVersion] = tag.split("-");
+  const matchesTag = (codename: DebianCodename): boolean =>
+    tag.includes(codename) || tag === RELEASES[codename] || tagVersion === majorVersionOf(codename);
+  return codenames.find(matchesTag) ?? codenames[0];
+}
+
 /** Builds the Debian file system that most images are based on. `preinstalled` lists extra packages. */
 export function debianSystem(
   tag = "",
   { users = [], groups = [] }: Accounts = {},
   preinstalled?: readonly string[],
 ): FolderEntry {
-  const codenames = Object.keys(RELEASES) as (keyof typeof RELEASES)[];
-  const name =
-    codenames.find(
-      (codename) =>
-        tag.includes(codename) || RELEASES[codename] === tag || tag.split("-")[0] === RELEASES[codename].split(".")[0],
-    ) ?? codenames[0];
-  const majorVersion = RELEASES[name].split(".")[0];
+  const name = findCodename(tag);
+  const majorVersion = majorVersionOf(name);
   const base = system({
     shells: ["bash", "sh", "dash"],
     missingCommands: DEBIAN_LACKS,

@@ -13,12 +13,16 @@ export class NextDecision {
   schedule(at: number): void {
     if (this.due?.at === at) return;
     this.due?.stop();
-    const run = (): void => {
+    if (!Number.isFinite(at)) {
+      this.due = undefined;
+      return;
+    }
+
+    const delayMs = Math.max(0, at - this.process.now());
+    const stop = this.process.after(delayMs, () => {
       this.due = undefined;
       this.decide();
-    };
-    this.due = Number.isFinite(at)
-      ? { at, stop: this.process.after(Math.max(0, at - this.process.now()), run) }
-      : undefined;
+    });
+    this.due = { at, stop };
   }
 }

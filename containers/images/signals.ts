@@ -11,7 +11,12 @@ export function waitForSignals(process: Process, ...names: readonly Signal[]): (
       notify?.();
     });
   return async () => {
-    while (received.length === 0) await process.until(new Promise<void>((resolve) => (notify = resolve)));
+    while (received.length === 0) {
+      const nextSignal = new Promise<void>((resolve) => {
+        notify = resolve;
+      });
+      await process.until(nextSignal);
+    }
     return received.shift() as Signal;
   };
 }

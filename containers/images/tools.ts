@@ -3,7 +3,17 @@ import { alpineSystem } from "./alpine.js";
 import type { ImageCatalogue } from "./image.js";
 import { ALL_PACKAGES } from "./packages.js";
 
-const withBash = (preinstalled?: readonly string[]) => alpineSystem("", {}, ["sh", "ash", "bash"], preinstalled);
+/** An empty tag selects the newest Alpine release. */
+const NEWEST = "";
+const NO_EXTRA_ACCOUNTS = {};
+const ALPINE_SHELLS = ["sh", "ash"];
+const CURL_ACCOUNTS = {
+  users: ["curl_user:x:100:101:Linux User,,,:/home/curl_user:/sbin/nologin"],
+  groups: ["curl_group:x:101:"],
+};
+
+const withBash = (preinstalled?: readonly string[]) =>
+  alpineSystem(NEWEST, NO_EXTRA_ACCOUNTS, [...ALPINE_SHELLS, "bash"], preinstalled);
 
 export const TOOLS: ImageCatalogue = {
   "curlimages/curl": () => ({
@@ -11,14 +21,12 @@ export const TOOLS: ImageCatalogue = {
     command: ["--help"],
     runsArguments: true,
     uid: 100,
-    layer: alpineSystem(
-      "",
-      { users: ["curl_user:x:100:101:Linux User,,,:/home/curl_user:/sbin/nologin"], groups: ["curl_group:x:101:"] },
-      ["sh", "ash"],
-      ["curl"],
-    ),
+    layer: alpineSystem(NEWEST, CURL_ACCOUNTS, ALPINE_SHELLS, ["curl"]),
   }),
   "library/bash": () => ({ command: ["bash"], layer: withBash() }),
-  "radial/busyboxplus": () => ({ command: ["sh"], layer: alpineSystem("", {}, ["sh", "ash"], ["curl"]) }),
+  "radial/busyboxplus": () => ({
+    command: ["sh"],
+    layer: alpineSystem(NEWEST, NO_EXTRA_ACCOUNTS, ALPINE_SHELLS, ["curl"]),
+  }),
   "nicolaka/netshoot": () => ({ command: ["bash"], layer: withBash(ALL_PACKAGES) }),
 };

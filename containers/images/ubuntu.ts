@@ -5,25 +5,29 @@ import { packages } from "./packages.js";
 import { UBUNTU_SKEL } from "./skel.js";
 import { layers, osReleaseFile, system } from "./system.js";
 
-/** Ubuntu releases, newest first, each with its base Debian release. The tag `latest` means the newest LTS release. */
+/** Ubuntu releases, newest first, each with the Debian release that it is based on. */
 const RELEASES = [
-  ["26.04", "26.04 LTS", "Resolute Raccoon", "forky"],
-  ["25.10", "25.10", "Questing Quokka", "forky"],
-  ["25.04", "25.04", "Plucky Puffin", "trixie"],
-  ["24.04", "24.04.3 LTS", "Noble Numbat", "trixie"],
-  ["22.04", "22.04.5 LTS", "Jammy Jellyfish", "bookworm"],
-  ["20.04", "20.04.6 LTS", "Focal Fossa", "bullseye"],
-  ["18.04", "18.04.6 LTS", "Bionic Beaver", "buster"],
+  { version: "26.04", fullVersion: "26.04 LTS", name: "Resolute Raccoon", debian: "forky" },
+  { version: "25.10", fullVersion: "25.10", name: "Questing Quokka", debian: "forky" },
+  { version: "25.04", fullVersion: "25.04", name: "Plucky Puffin", debian: "trixie" },
+  { version: "24.04", fullVersion: "24.04.3 LTS", name: "Noble Numbat", debian: "trixie" },
+  { version: "22.04", fullVersion: "22.04.5 LTS", name: "Jammy Jellyfish", debian: "bookworm" },
+  { version: "20.04", fullVersion: "20.04.6 LTS", name: "Focal Fossa", debian: "bullseye" },
+  { version: "18.04", fullVersion: "18.04.6 LTS", name: "Bionic Beaver", debian: "buster" },
 ] as const;
+/** The LTS release that `latest` and unknown tags refer to. */
 const LATEST = "24.04";
 
 const codename = (name: string): string => name.split(" ")[0].toLowerCase();
 
+function findRelease(tag: string): (typeof RELEASES)[number] {
+  const tagged = RELEASES.find(({ version, name }) => tag.startsWith(version) || tag.startsWith(codename(name)));
+  return tagged ?? RELEASES.find(({ version }) => version === LATEST) ?? RELEASES[0];
+}
+
 export const UBUNTU: ImageCatalogue = {
   "library/ubuntu": (tag) => {
-    const found = RELEASES.find(([version, , name]) => tag.startsWith(version) || tag.startsWith(codename(name)));
-    const [version, fullVersion, name, debian] =
-      found ?? RELEASES.find(([candidate]) => candidate === LATEST) ?? RELEASES[0];
+    const { version, fullVersion, name, debian } = findRelease(tag);
     const values = {
       PRETTY_NAME: `Ubuntu ${fullVersion}`,
       NAME: "Ubuntu",

@@ -12,7 +12,9 @@ export function resolveVersion(tag: string, releases: readonly string[]): string
   const wanted = requested.replace(/^v/, "");
   const found = releases.find((release) => release === wanted || release.startsWith(`${wanted}.`));
   if (found) return found;
+
   // Pad with zeros to as many components as the newest release has.
-  const length = newest.split(".").length;
-  return [...wanted.split("."), "0", "0"].slice(0, Math.max(length, wanted.split(".").length)).join(".");
+  const components = wanted.split(".");
+  const componentCount = Math.max(newest.split(".").length, components.length);
+  return [...components, "0", "0"].slice(0, componentCount).join(".");
 }

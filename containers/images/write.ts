@@ -20,11 +20,13 @@ export async function append(process: Process, path: string, text: string): Prom
 }
 
 /** Lists the paths of a folder's non-hidden entries. Returns an empty list if the folder cannot be read. */
-export const listFiles = (files: ProcessFiles, folder: string): string[] =>
-  files.kind(folder) === "directory" && files.may(folder, "read")
-    ? files.names(folder).flatMap((name) => (name.startsWith(".") ? [] : `${folder}/${name}`))
-    : [];
+export function listFiles(files: ProcessFiles, folder: string): string[] {
+  if (files.kind(folder) !== "directory" || !files.may(folder, "read")) return [];
+  const visibleNames = files.names(folder).filter((name) => !name.startsWith("."));
+  return visibleNames.map((name) => `${folder}/${name}`);
+}
 
+/** Creates a folder and its missing parents, like `mkdir -p`. */
 export function makeFolders(files: ProcessFiles, path: string, mode = 0o755): void {
   let at = "";
   for (const name of path.split("/").filter(Boolean)) {

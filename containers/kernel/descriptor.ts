@@ -57,7 +57,8 @@ export function refCounted(close: () => void): Pick<Descriptor, "retain" | "rele
   return {
     retain: () => void holders++,
     release() {
-      if (--holders === 0) close();
+      holders--;
+      if (holders === 0) close();
     },
   };
 }

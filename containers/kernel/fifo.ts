@@ -16,18 +16,22 @@ class Fifo {
   }
 
   open({ write }: Opening): Descriptor {
-    // Reopening clears the pipe's EOF. Skip that for a reader if data is still buffered, because the reader must get
-    // the previous writer's remaining bytes and then EOF.
-    if (write || this.isIdle) this.pipe.reopen();
     if (write) {
+      this.pipe.reopen();
       this.writers++;
       return writableDescriptor(this.pipe, () => {
-        if (--this.writers === 0) this.pipe.closeWriting();
+        this.writers--;
+        if (this.writers === 0) this.pipe.closeWriting();
       });
     }
+
+    // Reopening clears the pipe's EOF. If an earlier writer left data behind, keep the EOF, so that the reader gets
+    // that data and then stops.
+    if (this.isIdle) this.pipe.reopen();
     this.readers++;
     return readableDescriptor(this.pipe, () => {
-      if (--this.readers === 0 && this.writers > 0) this.pipe.closeReading();
+      this.readers--;
+      if (this.readers === 0 && this.writers > 0) this.pipe.closeReading();
     });
   }
 }

@@ -27,6 +27,7 @@ export function guardNetwork(network: NetworkStack, onError: OnError): NetworkSt
     connection.destroy();
     onError(error);
   };
+  /** Catches the errors of a connection's event listeners, both thrown errors and rejected promises. */
   const guard = (connection: Duplex): Duplex => {
     const emit: (event: string | symbol, ...args: unknown[]) => boolean = connection.emit.bind(connection);
     connection.emit = (event: string | symbol, ...args: unknown[]): boolean => {

@@ -24,8 +24,10 @@ const keyOf = (file: OpenedFile): number => file.stat().inode;
 export function tryLock(file: OpenedFile, isShared: boolean): boolean {
   const key = keyOf(file);
   const lock = locks.get(key) ?? { owners: new Set(), isShared, waiting: new Set() };
-  const isFree = [...lock.owners].every((owner) => owner === file) || (isShared && lock.isShared);
-  if (!isFree) return false;
+  const hasOtherOwner = [...lock.owners].some((owner) => owner !== file);
+  const canShare = isShared && lock.isShared;
+  if (hasOtherOwner && !canShare) return false;
+
   lock.owners.add(file);
   lock.isShared = isShared;
   locks.set(key, lock);
@@ -35,7 +37,8 @@ export function tryLock(file: OpenedFile, isShared: boolean): boolean {
 
 export function unlock(file: OpenedFile, key = keyOf(file)): void {
   const lock = locks.get(key);
-  if (!lock?.owners.delete(file)) return;
+  if (!lock?.owners.has(file)) return;
+  lock.owners.delete(file);
   if (lock.owners.size === 0) locks.delete(key);
   for (const notify of lock.waiting) notify();
 }

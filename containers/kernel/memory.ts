@@ -17,16 +17,22 @@ export class MemoryPool {
   constructor(private readonly size = Number.POSITIVE_INFINITY) {}
 
   /**
-   * Records a container's current usage in bytes. If the pool is exhausted, the largest consumers are killed, as on a Linux node.
+   * Records a container's current usage in bytes. If the pool is exhausted, the largest consumers are killed, as on a
+   * Linux node.
    */
   update(consumer: MemoryConsumer, bytes: number): void {
     const growth = bytes - (this.consumers.get(consumer) ?? 0);
     this.used += growth;
     if (bytes > 0) this.consumers.set(consumer, bytes);
     else this.consumers.delete(consumer);
-    while (growth > 0 && this.used > this.size) {
-      const [largest] = [...this.consumers].reduce((a, b) => (b[1] > a[1] ? b : a));
-      largest.oomKill();
-    }
+
+    if (growth <= 0) return;
+    // Each killed consumer releases its memory, which lowers `used`.
+    while (this.used > this.size) this.largestConsumer().oomKill();
+  }
+
+  private largestConsumer(): MemoryConsumer {
+    const usages = [...this.consumers].map(([consumer, bytes]) => ({ consumer, bytes }));
+    return usages.reduce((largest, usage) => (usage.bytes > largest.bytes ? usage : largest)).consumer;
   }
 }

@@ -2,24 +2,27 @@
 import type { Readable, Writable } from "node:stream";
 import type { ByteSink, ByteSource } from "./descriptor.js";
 
+/** The stream events after which a pending read may be able to finish. */
 const EVENTS = ["readable", "end", "close", "error"];
 const noop = (): void => {};
 
 export function toByteSource(stream: Readable): ByteSource {
   let pushedBack: Uint8Array | undefined;
+  const readChunk = (): Uint8Array | null => {
+    const bytes = pushedBack ?? (stream.read() as Uint8Array | null);
+    pushedBack = undefined;
+    return bytes;
+  };
+  const hasEnded = (): boolean => stream.readableEnded || stream.destroyed;
+
   return {
     read(done) {
-      const readChunk = (): Uint8Array | null => {
-        const bytes = pushedBack ?? (stream.read() as Uint8Array | null);
-        pushedBack = undefined;
-        return bytes;
-      };
-      const hasEnded = (): boolean => stream.readableEnded || stream.destroyed;
       const buffered = readChunk();
       if (buffered || hasEnded()) {
         done(buffered ?? undefined);
         return noop;
       }
+
       const tryRead = (): void => {
         const bytes = readChunk();
         if (!bytes && !hasEnded()) return;
@@ -45,10 +48,12 @@ export function toByteSink(stream: Writable): ByteSink {
         done(false);
         return noop;
       }
-      if (stream.write(bytes)) {
+      const hasRoom = stream.write(bytes);
+      if (hasRoom) {
         done(true);
         return noop;
       }
+
       const removeListeners = (): void => {
         stream.off("drain", drained);
         stream.off("close", closed);

@@ -18,29 +18,25 @@ export class PidAllocator {
 
   processes(): readonly ProcessInfo[] {
     const processes = [...this.kernels].flatMap((kernel) => kernel.containerProcesses());
-    return [
-      ...(this.pauseProcess ? [this.pauseProcess] : []),
-      ...(this.kernels.size > 1 ? processes.sort((a, b) => a.pid - b.pid) : processes),
-    ];
+    if (this.kernels.size > 1) processes.sort((a, b) => a.pid - b.pid);
+    return this.pauseProcess ? [this.pauseProcess, ...processes] : processes;
   }
 }
 
 const PAUSE_USER = { uid: 65535, gid: 65535, groups: [] };
+const MIN_PRUNE_THRESHOLD = 100;
 
 /** Shared PID namespaces, by name. */
 export class PidNamespaces {
   private readonly byName = new Map<string, PidAllocator>();
-  private pruneThreshold = 100;
+  /** The number of namespaces at which the unused ones are removed next. */
+  private pruneThreshold = MIN_PRUNE_THRESHOLD;
 
   constructor(private readonly now: () => number) {}
 
   /** Gets or creates a PID namespace. With `isPod`, the whole pod shares it, and the pause process is PID 1. */
   getOrCreate({ name, isPod }: { readonly name: string; readonly isPod: boolean }): PidAllocator {
-    // Occasionally remove the namespaces that no container uses any more.
-    if (this.byName.size >= this.pruneThreshold) {
-      for (const [key, { kernels }] of this.byName) if (kernels.size === 0) this.byName.delete(key);
-      this.pruneThreshold = Math.max(100, 2 * this.byName.size);
-    }
+    if (this.byName.size >= this.pruneThreshold) this.pruneUnused();
     const pause = {
       pid: 1,
       parent: 0,
@@ -55,5 +51,12 @@ export class PidNamespaces {
     const allocator = this.byName.get(name) ?? new PidAllocator(isPod ? pause : undefined);
     this.byName.set(name, allocator);
     return allocator;
+  }
+
+  private pruneUnused(): void {
+    for (const [name, { kernels }] of this.byName) {
+      if (kernels.size === 0) this.byName.delete(name);
+    }
+    this.pruneThreshold = Math.max(MIN_PRUNE_THRESHOLD, 2 * this.byName.size);
   }
 }

@@ -17,6 +17,7 @@ export class Pipe implements ByteSource, ByteSink {
   private hasReader = true;
   private hasWriter = true;
 
+  /** Calls `done` with the next bytes, or with undefined at EOF. Returns a function that cancels the read. */
   read(done: (bytes: Uint8Array | undefined) => void): () => void {
     const next = this.chunks.shift();
     if (next) {
@@ -34,6 +35,9 @@ export class Pipe implements ByteSource, ByteSink {
     this.size += bytes.length;
   }
 
+  /**
+   * Calls `done` once the pipe has room for more, or the reader has closed. Returns a function that cancels the wait.
+   */
   write(bytes: Uint8Array, done: (isOpen: boolean) => void): () => void {
     const [pendingRead] = this.pendingReads;
     if (!this.hasReader) done(false);

@@ -6,11 +6,12 @@ const MAX_CONSECUTIVE_SLICES = 25;
 const IDLE_TURN_MS = 0.2;
 
 /** Calls `done` once the event loop is idle, or after other work has had one time slice. */
-function afterOtherWork(done: () => void, since = performance.now(), last = since): void {
+function afterOtherWork(done: () => void, waitStart = performance.now(), iterationStart = waitStart): void {
   setImmediate(() => {
     const now = performance.now();
-    if (now - last < IDLE_TURN_MS || now - since >= SLICE_MS) done();
-    else afterOtherWork(done, since, now);
+    const isIdle = now - iterationStart < IDLE_TURN_MS;
+    if (isIdle || now - waitStart >= SLICE_MS) done();
+    else afterOtherWork(done, waitStart, now);
   });
 }
 
@@ -28,8 +29,9 @@ export class ProgramTurns {
     const now = performance.now();
     const elapsed = now - this.sliceStart;
     if (elapsed < SLICE_MS) return undefined;
-    // A long gap since the last slice began ends the run of consecutive slices.
-    this.consecutiveSlices = elapsed < 3 * SLICE_MS ? this.consecutiveSlices + 1 : 0;
+
+    const followsPreviousSlice = elapsed < 3 * SLICE_MS;
+    this.consecutiveSlices = followsPreviousSlice ? this.consecutiveSlices + 1 : 0;
     this.pause = new Promise((resolve) => {
       const resume = (): void => {
         this.pause = undefined;

@@ -26,11 +26,12 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   const supervisor = process.trace?.supervisor;
   if (!supervisor?.isActive) return undefined;
   const [name] = process.args;
-  // A background job's result matters if the script is not a server. Such a script is assumed to wait for its jobs
-  // before it exits.
+  // A script that is not a server is assumed to wait for its background jobs before it exits.
   const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
-  // Record the skipped program, and whether anything depends on its result.
-  supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0 || isAwaited);
+  const isTopLevel = process.parent === 0;
+  const isResultUsed = supervisor.isCaptured(process) || isTopLevel || isAwaited;
+  // Record that the program was skipped.
+  supervisor.addGap({ kind: "program", name }, isResultUsed);
   return process.stderr.write(`${notSimulatedMessage(name)}, and was skipped\n`).then(() => 0);
 }
 

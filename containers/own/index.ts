@@ -34,10 +34,9 @@ function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
 export function createUserImageLookup(programs: Programs): (fullName: string) => Image | undefined {
   const images = new Map(Object.entries(programs).map(([name, program]) => [name, buildUserImage(name, program)]));
   return (fullName) => {
-    const tagged = fullName.replace(/@.*$/, "");
-    const matchedName = [tagged, tagged.replace(/:[^/:]*$/, "")]
-      .flatMap(nameSuffixes)
-      .find((suffix) => images.has(suffix));
+    const withoutDigest = fullName.replace(/@.*$/, "");
+    const withoutTag = withoutDigest.replace(/:[^/:]*$/, "");
+    const matchedName = [withoutDigest, withoutTag].flatMap(nameSuffixes).find((suffix) => images.has(suffix));
     return matchedName === undefined ? undefined : images.get(matchedName);
   };
 }

@@ -7,11 +7,13 @@ import type { ProgramContext } from "./types.js";
 /** For these statuses, `Response` allows no body. */
 const NULL_BODY_STATUSES = new Set([101, 204, 205, 304]);
 
+/** Creates the context of a user's program. Its `connect` and `fetch` use the pod's simulated network. */
 export const createProgramContext = (process: Process, signal: AbortSignal): ProgramContext => ({
   process,
   signal,
   connect: async (host, port) => (await dialHost(process, host, port)).stream,
   async fetch(url, init) {
+    // Node requires the `duplex` option if the body is a stream.
     const request = new Request(url, { ...init, ...(init?.body ? { duplex: "half" } : {}) } as RequestInit);
     const target = new URL(request.url);
     const body = new Uint8Array(await process.until(request.arrayBuffer()));
@@ -22,6 +24,7 @@ export const createProgramContext = (process: Process, signal: AbortSignal): Pro
     ] as const;
     const headers = [...defaultHeaders, ...request.headers] as readonly (readonly [string, string])[];
     const reply = await sendRequest(process, { method: request.method, url: target, headers, body });
+
     const responseHeaders = reply.headers.map(([name, value]): [string, string] => [name, value]);
     const content = NULL_BODY_STATUSES.has(reply.status)
       ? null

@@ -18,11 +18,11 @@ export function resolveAccount(
   files: ProcessFiles,
 ): ProcessAccount {
   const userId = uid ?? imageUid;
-  // The fields of /etc/passwd are name, password, UID, GID, comment and home.
-  const [name = "", , , passwdGid = "0", , home = "/"] = readUsers(files).find(({ id }) => id === userId)?.fields ?? [];
+  const passwdFields = readUsers(files).find(({ id }) => id === userId)?.fields ?? [];
+  const [name = "", _password, _uid, passwdGid = "0", _comment, home = "/"] = passwdFields;
   const primaryGid = gid ?? Number(passwdGid);
   const memberGroups = name === "" ? [] : findMemberGroups(files, name);
-  // Linux sorts supplementary groups
+  // Linux keeps supplementary groups sorted.
   const allGroups = [...new Set([primaryGid, ...memberGroups, ...groups])].sort((a, b) => a - b);
   return { user: { uid: userId, gid: primaryGid, groups: allGroups }, home };
 }

@@ -1,4 +1,4 @@
-/** Helpers with which commands declare the memory that grows with their input. See `Process.allocate`. */
+/** Helpers for commands to report memory use that grows with their input. See `Process.allocate`. */
 import type { Process } from "../program.js";
 
 /** V8's memory overhead per short string, in bytes. */
@@ -40,8 +40,8 @@ export class Allocation {
 const MIN_BYTES_BETWEEN_MEASUREMENTS = 64 * 1024;
 
 /**
- * Tracks the memory of an interpreter's variables. Callers report only writes. The total is measured again whenever the
- * writes may have increased it by a quarter, which also accounts for deletions.
+ * Tracks the memory of an interpreter's variables. Callers report how many bytes they write, but not what they delete.
+ * Once the writes add up to about a quarter of the last total, all variables are measured again.
  */
 export class VariableMemory {
   private readonly allocation: Allocation;

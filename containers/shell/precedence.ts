@@ -13,11 +13,9 @@ export function parseBinaryOperators<T>(
 ): T {
   if (level === levels.length) return reader.parseOperand();
   let left = parseBinaryOperators(levels, reader, level + 1);
-  for (
-    let operator = reader.acceptOperator(levels[level]);
-    operator !== undefined;
-    operator = reader.acceptOperator(levels[level])
-  )
+  for (;;) {
+    const operator = reader.acceptOperator(levels[level]);
+    if (operator === undefined) return left;
     left = reader.createNode(operator, left, parseBinaryOperators(levels, reader, level + 1));
-  return left;
+  }
 }

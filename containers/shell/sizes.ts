@@ -13,7 +13,10 @@ export function formatHumanSize(bytes: number): string {
     value = Math.floor(value / 1024);
     unit++;
   }
-  if (tenths >= 10) [value, tenths] = [value + 1, 0];
+  if (tenths >= 10) {
+    value++;
+    tenths = 0;
+  }
   return unit === 0 ? String(value) : `${value}.${tenths}${UNITS[unit]}`;
 }
 
@@ -50,6 +53,7 @@ const FACTORS: Readonly<Record<string, number>> = {
 /** Parses a size such as `10`, `4k` or `1MB` into bytes. Returns undefined if it is invalid. */
 export function parseSize(text: string): number | undefined {
   const [, digits, unit = ""] = /^(\d+)([a-z]*)$/i.exec(text) ?? [];
+  // `KiB` means the same as `K`.
   const factor = FACTORS[unit.toLowerCase().replace(/ib$/, "")];
   return digits === undefined || factor === undefined ? undefined : Number(digits) * factor;
 }

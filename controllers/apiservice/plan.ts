@@ -32,19 +32,39 @@ export function findBackendProblem(
   const serviceLabel = `service/${ref.name} in ${JSON.stringify(ref.namespace)}`;
   if (!service) return ["ServiceNotFound", `${serviceLabel} is not present`];
   const { type, ports = [] } = service.spec ?? {};
-  if (type === "ClusterIP") {
-    const servicePort = ports.find((p) => p.port === port);
-    if (!servicePort) return ["ServicePortError", `${serviceLabel} is not listening on port ${port}`];
-    if (isOutside) return undefined;
-    if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${serviceLabel}`];
-    const name = servicePort.name ?? "";
-    if (!hasReadyEndpoint(slices, name))
-      return [
-        "MissingEndpoints",
-        `endpointslices for ${serviceLabel} have no addresses with port name ${JSON.stringify(name)}`,
-      ];
-  }
+  if (type !== "ClusterIP") return undefined;
+
+  const servicePort = ports.find((p) => p.port === port);
+  if (!servicePort) return ["ServicePortError", `${serviceLabel} is not listening on port ${port}`];
+  if (isOutside) return undefined;
+
+  if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${serviceLabel}`];
+  const name = servicePort.name ?? "";
+  if (!hasReadyEndpoint(slices, name))
+    return [
+      "MissingEndpoints",
+      `endpointslices for ${serviceLabel} have no addresses with port name ${JSON.stringify(name)}`,
+    ];
   return undefined;
+}
+
+/** Computes the Available condition of an APIService that is backed by a Service. */
+function remoteCondition(
+  apiService: APIService,
+  backend: APIServiceBackend,
+  now: number,
+  discoveryError: string | undefined,
+): APIServiceCondition {
+  const [reason, message] =
+    findBackendProblem(apiService, backend) ??
+    (discoveryError === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", discoveryError]);
+  return {
+    type: "Available",
+    status: reason === "Passed" ? "True" : "False",
+    lastTransitionTime: formatTime(now),
+    reason,
+    message,
+  };
 }
 
 /**
@@ -59,19 +79,9 @@ export function planAvailability(
 ): { readonly conditions: APIServiceCondition[] } | undefined {
   const conditions = apiService.status?.conditions ?? [];
   const current = conditions.find((condition) => condition.type === "Available");
-  let wanted = localCondition(now);
-  if (apiService.spec?.service) {
-    const [reason, message] =
-      findBackendProblem(apiService, backend) ??
-      (discoveryError === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", discoveryError]);
-    wanted = {
-      type: "Available",
-      status: reason === "Passed" ? "True" : "False",
-      lastTransitionTime: formatTime(now),
-      reason,
-      message,
-    };
-  }
+  let wanted = apiService.spec?.service
+    ? remoteCondition(apiService, backend, now, discoveryError)
+    : localCondition(now);
   if (current?.status === wanted.status) {
     if (current.reason === wanted.reason && current.message === wanted.message) return undefined;
     wanted = { ...wanted, lastTransitionTime: current.lastTransitionTime };

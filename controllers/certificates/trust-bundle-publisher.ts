@@ -29,8 +29,11 @@ export const createTrustBundlePublisher = (caCert: string): Controller => ({
         const bundle = bundles.get("", name);
         if (!bundle) await client.create("", { metadata: { name }, spec });
         else if (bundle.spec.trustBundle !== caCert) await client.update("", { ...bundle, spec });
-        for (const { metadata } of bundles.list().filter(isServingTrustBundle))
+
+        // A bundle with another name was published for another CA certificate.
+        for (const { metadata } of bundles.list().filter(isServingTrustBundle)) {
           if (metadata.name !== name) await client.delete("", metadata.name ?? "").catch(ignoreErrors(isNotFound));
+        }
       },
     });
     const enqueue = (bundle: ClusterTrustBundle): void => {

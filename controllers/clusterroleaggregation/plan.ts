@@ -22,8 +22,10 @@ const haveIdenticalItems = (a: readonly ClusterRole[] | undefined, b: readonly C
  */
 export function planAggregation(roles: readonly ClusterRole[]): RulesUpdate[] {
   return roles.flatMap((role) => {
-    if (!role.aggregationRule || role.metadata.deletionTimestamp || haveIdenticalItems(upToDate.get(role), roles))
-      return [];
+    if (!role.aggregationRule || role.metadata.deletionTimestamp) return [];
+    const isAlreadyChecked = haveIdenticalItems(upToDate.get(role), roles);
+    if (isAlreadyChecked) return [];
+
     const rules = aggregatedRules(role, roles);
     if (!semanticEqual(rules, role.rules)) return [{ name: role.metadata.name ?? "", rules }];
     upToDate.set(role, roles);

@@ -16,6 +16,7 @@ export function explainCronJob(
   const about: NamedObject = { kind: "CronJob", namespace, name };
   const createJobCommand = `kubectl create job ${name}-now -n ${namespace} --from=cronjob/${name}`;
   const rule = `schedule ${spec.schedule}`;
+
   if (spec.suspend)
     return [
       {
@@ -36,6 +37,7 @@ export function explainCronJob(
         unblocks: say`its schedule is fixed`,
       },
     ];
+
   const active = (status?.active ?? []).map((job) => ({ kind: "Job", namespace, name: job.name ?? "" }));
   if (active.length > 0) {
     const because = say`${active.map((job) => job.name).join(", ")} ${active.length === 1 ? "has" : "have"} not finished`;
@@ -50,6 +52,7 @@ export function explainCronJob(
       },
     ];
   }
+
   if (next === undefined)
     return [
       {

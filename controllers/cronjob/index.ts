@@ -30,7 +30,7 @@ export const cronJobController: Controller = {
       const cronJob = resolveControllerRef(cronJobs, "CronJob", job);
       if (cronJob) queue.add(keyOf(cronJob));
     };
-    /** Changing the schedule starts no Job; it only requeues the CronJob for the next scheduled time. */
+    /** Handles a changed schedule: queues the CronJob for its next scheduled time, without starting a Job now. */
     const reschedule = (cronJob: CronJob): void => {
       try {
         const wait = msUntilNextStart(cronJob, cronJob.status ?? {}, parseCronJobSchedule(cronJob), ctx.clock.now());
@@ -52,6 +52,7 @@ export const cronJobController: Controller = {
         return error;
       }
     };
+
     const cleanups = [
       ctx.journal.source(
         "cronjob-controller",

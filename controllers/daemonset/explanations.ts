@@ -28,6 +28,7 @@ export function explainDaemonSet(
       },
     ];
   }
+
   if (wanted === 0) {
     const unblocks = say`a node has the labels that its pods require, and they tolerate its taints`;
     return [
@@ -40,6 +41,7 @@ export function explainDaemonSet(
       },
     ];
   }
+
   const minReadySeconds = spec.minReadySeconds ?? 0;
   const waiting = pods.filter((pod) => !isPodAvailable(pod, minReadySeconds, now));
   if (waiting.length > 0)
@@ -50,6 +52,7 @@ export function explainDaemonSet(
         ...explainUnavailablePods(waiting, minReadySeconds),
       },
     ];
+
   const outdated = wanted - (status?.updatedNumberScheduled ?? 0);
   if (outdated <= 0 || spec.updateStrategy?.type !== "OnDelete") return [];
   const because = say`${outdated} of its ${wanted} pods ${outdated === 1 ? "is" : "are"} at an old revision`;

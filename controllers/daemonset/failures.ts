@@ -18,8 +18,7 @@ export class FailedPodBackoff {
    * returns 0, which means that the pod may be replaced now.
    */
   checkOrStart(key: string, now: number): number {
-    for (const [otherKey, entry] of this.entries)
-      if (now - entry.startedAt > 2 * MAX_BACKOFF_MS) this.entries.delete(otherKey);
+    this.forgetOldEntries(now);
     const entry = this.entries.get(key);
     if (entry && now - entry.startedAt < entry.durationMs) return entry.durationMs;
     this.entries.set(key, {
@@ -27,5 +26,11 @@ export class FailedPodBackoff {
       startedAt: now,
     });
     return 0;
+  }
+
+  private forgetOldEntries(now: number): void {
+    for (const [key, { startedAt }] of this.entries) {
+      if (now - startedAt > 2 * MAX_BACKOFF_MS) this.entries.delete(key);
+    }
   }
 }

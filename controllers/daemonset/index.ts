@@ -27,6 +27,7 @@ function start(ctx: ControllerContext): RunningController {
     sizeOf: sizeBy(sets, (set) => set.status?.desiredNumberScheduled),
     reconcile: createReconcile(deps),
   });
+
   pods.addIndex(BY_NODE, (pod) =>
     pod.spec.nodeName && controllerOf(pod)?.kind === "DaemonSet" ? [pod.spec.nodeName] : [],
   );
@@ -45,9 +46,10 @@ function start(ctx: ControllerContext): RunningController {
       if (!node) return;
       const setsWithPods = setKeysWithPodsOn(name);
       for (const set of sets.list()) {
-        const { run, stay } = shouldRun(set, node);
+        const { run: shouldStartPod, stay: mayKeepPod } = shouldRun(set, node);
         const hasPod = setsWithPods.has(keyOf(set));
-        const needsSync = hasPod ? !stay || (set.status?.numberMisscheduled ?? 0) > 0 : run;
+        const hasMisscheduledPods = (set.status?.numberMisscheduled ?? 0) > 0;
+        const needsSync = hasPod ? !mayKeepPod || hasMisscheduledPods : shouldStartPod;
         if (needsSync) queue.add(keyOf(set));
       }
     },
@@ -63,13 +65,18 @@ function start(ctx: ControllerContext): RunningController {
   const removeHandlers = [
     sets.handle({ add: enqueue, update: enqueue, delete: (set) => deps.notes.record(keyOf(set)) }),
     pods.handle(ownerHandler, CHANGES_ONLY),
-    // A new revision that already has an owner needs no sync. Source: addHistory
-    revisions.handle({ ...ownerHandler, add: (revision) => !controllerOf(revision) && ownerHandler.add(revision) }),
+    revisions.handle({
+      ...ownerHandler,
+      add: (revision) => {
+        // A new revision that already has an owner needs no sync. Source: addHistory
+        if (!controllerOf(revision)) ownerHandler.add(revision);
+      },
+    }),
     nodes.handle({
       canWait: true,
       add: ({ metadata: { name = "" } }) => {
         nodeQueue.add(name);
-        // if the node was deleted and recreated, its existing pods must be counted again
+        // If the node was deleted and recreated, its existing pods must be counted again.
         for (const key of setKeysWithPodsOn(name)) queue.add(key);
       },
       update: (node, old) => {

@@ -5,6 +5,7 @@
 import type {
   Device,
   DeviceRequestAllocationResult,
+  DeviceTaint,
   DeviceTaintRule,
   DeviceToleration,
 } from "../../api/kinds/schema/api/resource.v1.js";
@@ -30,8 +31,8 @@ function findDevice({ driver, pool, device }: DeviceRequestAllocationResult, sli
   const slices = slicesOf(driver, pool);
   const newestGeneration = Math.max(...slices.map(({ spec }) => spec.pool.generation));
   for (const { spec } of slices) {
-    const found =
-      spec.pool.generation === newestGeneration ? spec.devices?.find(({ name }) => name === device) : undefined;
+    if (spec.pool.generation !== newestGeneration) continue;
+    const found = spec.devices?.find(({ name }) => name === device);
     if (found) return found;
   }
   return undefined;
@@ -40,9 +41,17 @@ function findDevice({ driver, pool, device }: DeviceRequestAllocationResult, sli
 /** Returns how many seconds a taint is tolerated, given the NoExecute tolerations that match it. */
 function toleratedSeconds(tolerations: readonly DeviceToleration[]): number {
   if (tolerations.some(({ tolerationSeconds }) => tolerationSeconds === undefined)) return Number.POSITIVE_INFINITY;
-  return tolerations.length === 0
-    ? 0
-    : Math.max(0, Math.min(...tolerations.map(({ tolerationSeconds }) => Number(tolerationSeconds))));
+  if (tolerations.length === 0) return 0;
+  const shortest = Math.min(...tolerations.map(({ tolerationSeconds }) => Number(tolerationSeconds)));
+  return Math.max(0, shortest);
+}
+
+/** Returns the time at which a NoExecute taint on an allocated device stops being tolerated. */
+function taintDeadline(taint: DeviceTaint, result: DeviceRequestAllocationResult): number {
+  const tolerations = (result.tolerations ?? []).filter(
+    (toleration) => toleration.effect === "NoExecute" && tolerates(toleration, taint),
+  );
+  return (parseTime(taint.timeAdded) ?? 0) + toleratedSeconds(tolerations) * 1000;
 }
 
 /**
@@ -54,16 +63,10 @@ export function claimDeadline(
   slicesOf: PoolLookup,
   rules: readonly DeviceTaintRule[] = [],
 ): number {
-  const evictionTimes = (status?.allocation?.devices?.results ?? []).flatMap((result) =>
-    [...(findDevice(result, slicesOf)?.taints ?? []), ...ruleTaintsOf(rules, result)]
-      .filter(({ effect }) => effect === "NoExecute")
-      .map((taint) => {
-        const tolerations = (result.tolerations ?? []).filter(
-          (toleration) => toleration.effect === "NoExecute" && tolerates(toleration, taint),
-        );
-        return (parseTime(taint.timeAdded) ?? 0) + toleratedSeconds(tolerations) * 1000;
-      }),
-  );
+  const evictionTimes = (status?.allocation?.devices?.results ?? []).flatMap((result) => {
+    const taints = [...(findDevice(result, slicesOf)?.taints ?? []), ...ruleTaintsOf(rules, result)];
+    return taints.filter(({ effect }) => effect === "NoExecute").map((taint) => taintDeadline(taint, result));
+  });
   return Math.min(...evictionTimes);
 }
 
@@ -76,8 +79,11 @@ export function podDeadline(
 ): number {
   const claims = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
     const reference = resolvePodClaim(pod, entry);
-    const claim = typeof reference === "object" ? claimOf(reference.name) : undefined;
-    if (!claim || (typeof reference === "object" && reference.own && !isClaimForPod(pod, claim))) return [];
+    if (typeof reference !== "object") return [];
+    const claim = claimOf(reference.name);
+    if (!claim) return [];
+    // A claim that was generated from a template counts only if this pod owns it.
+    if (reference.own && !isClaimForPod(pod, claim)) return [];
     return claim.status?.reservedFor?.some(({ uid }) => uid === pod.metadata.uid) ? [claim] : [];
   });
   return Math.min(...claims.map((claim) => claimDeadline(claim, slicesOf, rules)));

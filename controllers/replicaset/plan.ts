@@ -23,9 +23,9 @@ export function plan(
   if (set.metadata.deletionTimestamp) return { create: 0, delete: [] };
   const missing = (set.spec.replicas ?? 1) - active.length;
   if (missing >= 0) return { create: Math.min(missing, BURST), delete: [] };
+
   const count = Math.min(-missing, BURST);
-  return {
-    create: 0,
-    delete: (count < active.length ? rankForDeletion(active, related(), now) : active).slice(0, count),
-  };
+  // If all pods are deleted, their order does not matter.
+  const candidates = count < active.length ? rankForDeletion(active, related(), now) : active;
+  return { create: 0, delete: candidates.slice(0, count) };
 }

@@ -35,9 +35,13 @@ function byAge(a: Pod, b: Pod, sinceA: number | undefined, sinceB: number | unde
 }
 
 /**
- * Sorts pods for deletion. In order of precedence, prefers pods that are unassigned, pending, not ready, cheap to
- * delete, co-located, newly ready, often restarted or young. Co-location is counted among `related`, the pods of all
- * the Deployment's ReplicaSets.
+ * Sorts pods so that the best ones to delete come first. The criteria, in order of precedence, are:
+ * 1. unscheduled, pending or not ready
+ * 2. a lower deletion cost
+ * 3. more `related` pods on the same node (these are the pods of all the Deployment's ReplicaSets)
+ * 4. ready for a shorter time
+ * 5. more restarts
+ * 6. created more recently
  */
 export function rankForDeletion(pods: readonly Pod[], related: readonly Pod[], now: number): Pod[] {
   const podCountByNode = new Map<string, number>();

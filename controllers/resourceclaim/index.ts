@@ -18,8 +18,8 @@ import { isDone } from "./plan.js";
 import { BY_POD, ResourceClaims } from "./reconcile.js";
 
 /**
- * Creates claims from templates, reserves them for running pods, and frees them afterwards. The scheduler allocates
- * them.
+ * Creates ResourceClaims from templates, reserves them for running pods, and frees them afterwards. Allocating devices
+ * to the claims is the scheduler's job.
  */
 export const resourceClaimController: Controller = {
   name: "resource-claim-controller",
@@ -54,30 +54,30 @@ export const resourceClaimController: Controller = {
     const enqueue = (pod: Pod): void => {
       if (!pod.metadata.deletionTimestamp && !isPodTerminal(pod)) podQueue.add(keyOf(pod));
     };
-    const onPod = (pod: Pod, deleted: boolean): void => {
+    const enqueueClaimsOf = (pod: Pod): void => {
+      for (const name of podClaimNames(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
+    };
+    const enqueuePodsUsing = (claim: ResourceClaim): void => {
+      for (const pod of podsUsingClaim(pods, keyOf(claim))) enqueue(pod);
+    };
+
+    const onPodChanged = (pod: Pod): void => {
       if (!usesClaims(pod)) return;
-      if (deleted || isDone(pod))
-        for (const name of podClaimNames(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
-      if (!deleted) enqueue(pod);
+      if (isDone(pod)) enqueueClaimsOf(pod);
+      enqueue(pod);
     };
-    const onClaim = (claim: ResourceClaim, deleted: boolean): void => {
-      const key = keyOf(claim);
-      if (!deleted) claimQueue.add(key);
-      for (const pod of podsUsingClaim(pods, key)) enqueue(pod);
+    const onPodDeleted = (pod: Pod): void => {
+      if (usesClaims(pod)) enqueueClaimsOf(pod);
     };
+    const onClaimChanged = (claim: ResourceClaim): void => {
+      claimQueue.add(keyOf(claim));
+      enqueuePodsUsing(claim);
+    };
+
     const removeHandlers = [
-      pods.handle({
-        canWait: true,
-        add: (pod) => onPod(pod, false),
-        update: (pod) => onPod(pod, false),
-        delete: (pod) => onPod(pod, true),
-      }),
-      claims.handle({
-        add: (claim) => onClaim(claim, false),
-        update: (claim) => onClaim(claim, false),
-        delete: (claim) => onClaim(claim, true),
-      }),
-      // Fills the informer, so that a pod finds a template that was created before it.
+      pods.handle({ canWait: true, add: onPodChanged, update: onPodChanged, delete: onPodDeleted }),
+      claims.handle({ add: onClaimChanged, update: onClaimChanged, delete: enqueuePodsUsing }),
+      // The empty handler makes the informer load the templates, so that they are cached when a pod needs one.
       templates.handle({}),
     ];
     return stoppable(...removeHandlers, podQueue.stop, claimQueue.stop);

@@ -20,9 +20,8 @@ export function plan(
 ): { hard: Record<string, string>; used: Record<string, string> } | undefined {
   const hard = listOf(quota.spec?.hard);
   const used = maskList({ ...listOf(quota.status?.used), ...measured }, Object.keys(hard));
-  return equalLists(hard, quota.status?.hard) && equalLists(used, quota.status?.used)
-    ? undefined
-    : { hard: { ...hard }, used: { ...used } };
+  const isUnchanged = equalLists(hard, quota.status?.hard) && equalLists(used, quota.status?.used);
+  return isUnchanged ? undefined : { hard: { ...hard }, used: { ...used } };
 }
 
 /** Whether the status reports usage for every limit, in which case a recount is not urgent. */

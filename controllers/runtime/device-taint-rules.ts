@@ -4,7 +4,7 @@ import type { ResourceSlice } from "../../client/helpers/resource-claims.js";
 
 const SELECTOR_FIELDS = ["driver", "pool", "device"] as const;
 
-/** An empty selector matches all devices, and a missing one matches none. */
+/** Whether a rule applies to a device. An empty selector matches all devices, and a missing one matches none. */
 export const ruleSelects = (
   { spec: { deviceSelector } }: DeviceTaintRule,
   device: Required<DeviceTaintSelector>,

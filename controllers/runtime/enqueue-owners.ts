@@ -40,10 +40,16 @@ export function enqueueOwnersHandler<T extends ApiObject>({
   };
   const enqueueOwners = (dependent: ApiObject): void => {
     const { namespace, labels = {} } = dependent.metadata;
-    if (controllerOf(dependent)) enqueueController(dependent);
-    else if (Object.keys(labels).length > 0)
-      for (const owner of owners.list(namespace))
-        if (matchesLabelSelector(selectorOf(owner), labels)) enqueue(keyOf(owner));
+    if (controllerOf(dependent)) {
+      enqueueController(dependent);
+      return;
+    }
+
+    // The dependent is an orphan, so any owner whose selector matches could adopt it.
+    if (Object.keys(labels).length === 0) return;
+    for (const owner of owners.list(namespace)) {
+      if (matchesLabelSelector(selectorOf(owner), labels)) enqueue(keyOf(owner));
+    }
   };
   return {
     add: enqueueOwners,
@@ -51,8 +57,10 @@ export function enqueueOwnersHandler<T extends ApiObject>({
       const newController = controllerOf(dependent);
       const oldController = controllerOf(old);
       if (oldController && oldController.uid !== newController?.uid) enqueueController(old);
-      // A dependent that remains an orphan is skipped if it still has the same labels object.
-      if (newController || oldController || dependent.metadata.labels !== old.metadata.labels) enqueueOwners(dependent);
+
+      const remainsOrphan = !newController && !oldController;
+      if (remainsOrphan && dependent.metadata.labels === old.metadata.labels) return;
+      enqueueOwners(dependent);
     },
     delete: enqueueController,
   };

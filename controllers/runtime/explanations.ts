@@ -38,17 +38,20 @@ export function explainUnavailablePods(
 ): Pick<DecisionStatement, "because" | "waitsFor" | "unblocks" | "next"> {
   const unready = pods.filter((pod) => !isPodReady(pod));
   const relevantPods = unready.length > 0 ? unready : pods;
+  const names = formatNameList(relevantPods.map((pod) => pod.metadata.name));
   const verb = relevantPods.length === 1 ? "is" : "are";
   const waitsFor = relevantPods.slice(0, MAX_NAMES_SHOWN).map(podRef);
   if (unready.length > 0)
     return {
-      because: say`${formatNameList(relevantPods.map((pod) => pod.metadata.name))} ${verb} not Ready`,
+      because: say`${names} ${verb} not Ready`,
       waitsFor,
       unblocks: relevantPods.length === 1 ? say`it is Ready` : say`they are Ready`,
     };
+
+  // All pods are Ready, but not yet for long enough to count as available.
   const readySince = podReadyTime(relevantPods[0]);
   return {
-    because: say`${formatNameList(relevantPods.map((pod) => pod.metadata.name))} ${relevantPods.length === 1 ? "has" : "have"} not been Ready for minReadySeconds (${minReadySeconds}) yet`,
+    because: say`${names} ${relevantPods.length === 1 ? "has" : "have"} not been Ready for minReadySeconds (${minReadySeconds}) yet`,
     waitsFor,
     unblocks: say`that time has passed`,
     ...(readySince === undefined ? {} : { next: { what: say`available`, at: readySince + minReadySeconds * 1000 } }),
@@ -68,10 +71,13 @@ export function explainBlockedDeletion(
 ): DecisionStatement {
   const waitsFor = remaining.slice(0, MAX_NAMES_SHOWN);
   const isOne = remaining.length === 1;
+  const [singular, plural] = verb;
+  const names = waitsFor.map(nameOf).join(", ");
+  const others = remaining.length > MAX_NAMES_SHOWN ? say` and others` : "";
   return {
     about,
     state: say`is not gone`,
-    because: say`${waitsFor.map(nameOf).join(", ")}${remaining.length > MAX_NAMES_SHOWN ? say` and others` : ""} ${verb[isOne ? 0 : 1]}`,
+    because: say`${names}${others} ${isOne ? singular : plural}`,
     rule,
     waitsFor,
     unblocks: isOne ? say`it is gone` : say`they are gone`,

@@ -31,8 +31,8 @@ const ESCAPES: Readonly<Record<string, string>> = {
 const goString = (text: string): string => JSON.stringify(text).replace(/[<>&\u2028\u2029]/g, (c) => ESCAPES[c]);
 
 /**
- * JSON with sorted keys and Go's escapes, as encoding/json prints a map: equal values give equal text. Undefined
- * members are left out.
+ * Serializes a value as Go's encoding/json prints a map, with sorted keys and HTML escapes. Equal values therefore give
+ * equal text. Undefined members are left out.
  */
 export function canonicalJson(value: unknown): string {
   if (typeof value === "string") return goString(value);
@@ -52,6 +52,7 @@ export function canonicalJson(value: unknown): string {
 export function computeHash(template: object, collisionCount: number | undefined, release: Release): string {
   const text = goDump("io.k8s.api.core.v1.PodTemplateSpec", template, release);
   if (collisionCount === undefined) return safeEncode(String(fnv1a(text)));
+  // Upstream writes the 32-bit count into an 8-byte buffer, and hashes the whole buffer.
   const count = Buffer.alloc(8);
   count.writeUInt32LE(collisionCount);
   return safeEncode(String(fnv1a(Buffer.concat([Buffer.from(text), count]))));

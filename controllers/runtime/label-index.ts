@@ -40,9 +40,10 @@ export function listByLabels<T extends ApiObject>(
 ): T[] {
   let smallestCandidateList: readonly T[] | undefined;
   for (const [key, value] of Object.entries(requiredLabels ?? {})) {
-    const found = ensureIndex(informer, key) ? informer.byIndex(`label/${key}`, `${namespace}/${value}`) : undefined;
-    if (found && found.length < (smallestCandidateList?.length ?? Number.POSITIVE_INFINITY))
-      smallestCandidateList = found;
+    const hasIndex = ensureIndex(informer, key);
+    if (!hasIndex) continue;
+    const candidates = informer.byIndex(`label/${key}`, `${namespace}/${value}`);
+    if (!smallestCandidateList || candidates.length < smallestCandidateList.length) smallestCandidateList = candidates;
   }
   if (!smallestCandidateList) return informer.list(namespace).filter(matches);
   return smallestCandidateList.filter(matches).sort(byName);
@@ -53,8 +54,8 @@ const selectorIndexKey = (namespace = "", label: readonly string[] = []): string
 
 /**
  * Indexes objects that have a selector, such as Services. The returned function takes a labelled object, such as a pod,
- * and lists by name the objects that may select it. `requiredLabelsOf` returns the labels that an object's selector
- * requires.
+ * and lists the objects that may select it, sorted by name. `requiredLabelsOf` returns the labels that an object's
+ * selector requires.
  */
 export function indexBySelector<T extends ApiObject>(
   informer: Informer<T>,

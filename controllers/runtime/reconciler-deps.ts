@@ -12,11 +12,13 @@ export interface ReconcilerDeps {
   readonly release: Release;
   readonly clock: Clock;
   readonly recorder: EventRecorder;
+  /** Records what each object is waiting for, which `mockube why` shows. */
   readonly notes: DecisionNotes;
 }
 
 /**
- * Builds the dependencies for a reconciler of `kind`. `name` is used as both its service account and its Event source.
+ * Builds the dependencies for a reconciler of `kind`. `name` is both the controller's service account and the source of
+ * its Events.
  */
 export const createReconcilerDeps = (ctx: ControllerContext, name: string, kind: string): ReconcilerDeps => ({
   client: controllerClient(ctx.client, name),

@@ -33,7 +33,10 @@ export interface WatchedResource {
   stop(): void;
 }
 
-/** Stops the watches of resources that are no longer needed, and returns the resources that still need a watch. */
+/**
+ * Stops and removes the watches of resources that are no longer wanted. Returns the wanted resources that have no watch
+ * yet.
+ */
 export function syncWatchedResources(
   watches: Map<string, WatchedResource>,
   wanted: readonly ServedResource[],

@@ -10,13 +10,15 @@ export async function slowStartBatch(
   run: (index: number) => Promise<void>,
 ): Promise<{ successes: number; errors: unknown[] }> {
   let successes = 0;
-  let next = 0;
-  for (let size = Math.min(1, count); size > 0; size = Math.min(2 * size, count - next, MAX_BATCH)) {
-    const results = await Promise.allSettled(Array.from({ length: size }, (_, i) => run(next + i)));
-    next += size;
+  let startedCount = 0;
+  let batchSize = Math.min(1, count);
+  while (batchSize > 0) {
+    const results = await Promise.allSettled(Array.from({ length: batchSize }, (_, i) => run(startedCount + i)));
+    startedCount += batchSize;
     const errors = results.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
-    successes += size - errors.length;
+    successes += batchSize - errors.length;
     if (errors.length > 0) return { successes, errors };
+    batchSize = Math.min(2 * batchSize, count - startedCount, MAX_BATCH);
   }
   return { successes, errors: [] };
 }

@@ -20,8 +20,8 @@ export function modifyIfSameUid<T extends ApiObject>(
 }
 
 /**
- * Adds a disruption condition to a pod and deletes it, ignoring NotFound. `now` is RFC 3339. Source:
- * addConditionAndDeletePod.
+ * Adds the DisruptionTarget condition to a pod, then deletes the pod. NotFound and Conflict errors are ignored. `now`
+ * is an RFC 3339 timestamp. Source: addConditionAndDeletePod.
  */
 export async function addConditionAndDeletePod(
   pods: ResourceClient<Pod>,

@@ -55,7 +55,8 @@ export function findCapacity(
   listers: CapacityListers,
 ): CSIStorageCapacity | undefined {
   const size = Math.ceil(amount(claim.spec.resources?.requests?.storage));
-  return listers
-    .capacities(storageClass.metadata.name ?? "")
-    .find((capacity) => (volumeLimit(capacity) ?? -1) >= size && nodeHasAccess(capacity, labels));
+  return listers.capacities(storageClass.metadata.name ?? "").find((capacity) => {
+    const limit = volumeLimit(capacity);
+    return limit !== undefined && limit >= size && nodeHasAccess(capacity, labels);
+  });
 }

@@ -24,7 +24,9 @@ export function withPodScheduled(
     before.reason === reason &&
     before.message === message &&
     before.observedGeneration === observedGeneration;
-  if (unchanged && (node ?? "") === (nominatedNodeName ?? "")) return undefined;
+  const isNodeUnchanged = (node ?? "") === (nominatedNodeName ?? "");
+  if (unchanged && isNodeUnchanged) return undefined;
+
   const condition = {
     type: "PodScheduled",
     ...(observedGeneration === undefined ? {} : { observedGeneration }),

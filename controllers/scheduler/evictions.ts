@@ -11,8 +11,8 @@ import { PREEMPTED } from "./preemption.js";
 
 export class Evictions {
   /**
-   * Has an entry, by pod key, for each pod whose preemption victims are being deleted. The value is true if the pod
-   * must be requeued when the deletions finish.
+   * The pods whose victims are being deleted right now, by pod key. The value says whether to requeue the pod when the
+   * deletions have finished.
    */
   private readonly needsRetryByPreemptor = new Map<string, boolean>();
 
@@ -36,9 +36,8 @@ export class Evictions {
     const { key } = preemptor;
     this.needsRetryByPreemptor.set(key, false);
     try {
-      await Promise.all(
-        victims.map(({ pod }) => (pod.metadata.deletionTimestamp ? undefined : this.preempt(pod, preemptor.pod, node))),
-      );
+      const activeVictims = victims.filter(({ pod }) => !pod.metadata.deletionTimestamp);
+      await Promise.all(activeVictims.map(({ pod }) => this.preempt(pod, preemptor.pod, node)));
     } catch (error) {
       // Retry the pod, so that the scheduler selects the remaining victims again.
       this.needsRetryByPreemptor.set(key, true);

@@ -54,7 +54,7 @@ export class MatchingPods {
     return entry;
   }
 
-  /** Call this when a pod is added to or removed from a node. */
+  /** Updates the counts when a pod is added to a node (`sign` is 1) or removed from it (-1). */
   onPodChange(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     for (const entry of this.cache.values()) {
       if (!isCounted(entry, info)) continue;

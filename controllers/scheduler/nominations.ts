@@ -18,7 +18,8 @@ export class Nominations {
     this.delete(info.key);
     this.nodeByPod.set(info.key, node);
     const nominated = this.podsByNode.get(node) ?? new Map<string, PodInfo>();
-    this.podsByNode.set(node, nominated.set(info.key, info));
+    nominated.set(info.key, info);
+    this.podsByNode.set(node, nominated);
   }
 
   /** Removes a pod's nomination. Returns whether it had one. */
@@ -36,6 +37,7 @@ export class Nominations {
   nodeOf(key: string): string | undefined {
     return this.nodeByPod.get(key);
   }
+
   /** The pods that are nominated for a node. */
   podsOn(node: string): readonly PodInfo[] {
     const nominated = this.podsByNode.get(node);

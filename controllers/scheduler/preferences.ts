@@ -31,6 +31,7 @@ export function preferredTerms({ spec: { affinity } }: Pod): readonly WeightedTe
   ];
 }
 
+/** An affinity term of pods that are already scheduled. */
 export interface PlacedPreference extends WeightedTerm {
   /** A pod that has the term. */
   readonly owner: Pod;
@@ -49,13 +50,11 @@ export class PlacedPreferences {
     return this.entries.values();
   }
 
-  /** Call this when a pod is added to or removed from a node. */
+  /** Updates the counts when a pod is added to a node (`sign` is 1) or removed from it (-1). */
   onPodChange({ pod, affinity }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     if (!pod.spec.affinity) return;
-    for (const { weight, term } of [
-      ...preferredTerms(pod),
-      ...affinity.map((term) => ({ weight: REQUIRED_WEIGHT, term })),
-    ]) {
+    const requiredTerms = affinity.map((term) => ({ weight: REQUIRED_WEIGHT, term }));
+    for (const { weight, term } of [...preferredTerms(pod), ...requiredTerms]) {
       const key = JSON.stringify([pod.metadata.namespace, weight, term]);
       const entry = this.entries.get(key) ?? { weight, term, owner: pod, byNode: new Map<NodeInfo, number>() };
       const podCount = (entry.byNode.get(node) ?? 0) + sign;

@@ -33,8 +33,10 @@ export function claimReadiness(claim: ResourceClaim): boolean | string {
 export function hasFailed(claim: ResourceClaim, now: number): boolean {
   if (!hasBindingConditions(claim)) return false;
   const readiness = claimReadiness(claim);
+  const hasFailureCondition = typeof readiness === "string";
+  if (hasFailureCondition) return true;
+  if (readiness) return false;
+
   const allocatedAt = parseTime(claim.status?.allocation?.allocationTimestamp);
-  return (
-    typeof readiness === "string" || (!readiness && allocatedAt !== undefined && allocatedAt + READY_WITHIN_MS < now)
-  );
+  return allocatedAt !== undefined && allocatedAt + READY_WITHIN_MS < now;
 }

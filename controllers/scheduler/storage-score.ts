@@ -22,11 +22,18 @@ function sumUsage({ bindings, provisions }: VolumeChoice, node: NodeInfo, lister
     byClass.set(claimClass(claim), usage);
     return usage;
   };
-  for (const { claim, volume } of bindings) addRequest(claim).capacity += amount(volume.spec.capacity?.storage);
-  for (const claim of bindings.length === 0 ? provisions : []) {
+
+  for (const { claim, volume } of bindings) {
+    const usage = addRequest(claim);
+    usage.capacity += amount(volume.spec.capacity?.storage);
+  }
+  if (bindings.length > 0) return [...byClass.values()];
+
+  for (const claim of provisions) {
     const storageClass = listers.storageClass(claimClass(claim));
     if (!storageClass || !reportsCapacity(storageClass, listers)) continue;
-    addRequest(claim).capacity = amount(findCapacity(claim, storageClass, node.labels, listers)?.capacity);
+    const usage = addRequest(claim);
+    usage.capacity = amount(findCapacity(claim, storageClass, node.labels, listers)?.capacity);
   }
   return [...byClass.values()];
 }

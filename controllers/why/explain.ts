@@ -8,7 +8,7 @@ import { type DecisionChain, flattenChain } from "./sentence.js";
 
 /** The longest chain that is followed. */
 const MAX_DEPTH = 8;
-/** A decision can wait for many objects. At most this many of them are explained in turn. */
+/** The maximum number of dependencies that are explained for one decision. */
 const MAX_WIDTH = 3;
 
 const decisionKey = ({ by, about, state, because }: ControllerDecision): string =>
@@ -28,28 +28,32 @@ function buildChain(
   getDecisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain {
   const seen = new Set([decisionKey(root)]);
+
   /** Builds the chain for one decision. `path` lists the objects already visited. */
   const buildSubtree = (decision: ControllerDecision, path: readonly NamedObject[]): DecisionChain => {
+    if (path.length >= MAX_DEPTH) return { ...decision, below: [] };
     const visited = [...path, decision.about];
-    const below =
-      path.length < MAX_DEPTH
-        ? (decision.waitsFor ?? []).slice(0, MAX_WIDTH).flatMap((dependency) => expandDependency(dependency, visited))
-        : [];
-    return { ...decision, below };
+    const dependencies = (decision.waitsFor ?? []).slice(0, MAX_WIDTH);
+    return { ...decision, below: dependencies.flatMap((dependency) => expandDependency(dependency, visited)) };
   };
+
   const expandDependency = (dependency: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
     const candidates = getDecisions(dependency).filter((decision) => !leadsBack(decision, path));
     // Prefer the decisions that were recorded for the dependency itself over those that were recorded for other
     // objects.
     const direct = candidates.filter((decision) => isSameObject(decision.of, dependency));
-    const unseen = (direct.length > 0 ? direct : candidates).filter((decision) => {
-      const id = decisionKey(decision);
-      if (seen.has(id)) return false;
-      seen.add(id);
-      return true;
-    });
+    const preferred = direct.length > 0 ? direct : candidates;
+
+    const unseen: ControllerDecision[] = [];
+    for (const decision of preferred) {
+      const key = decisionKey(decision);
+      if (seen.has(key)) continue;
+      seen.add(key);
+      unseen.push(decision);
+    }
     return unseen.map((decision) => buildSubtree(decision, path));
   };
+
   return buildSubtree(root, []);
 }
 

@@ -22,8 +22,9 @@ const DIGITS = "영일이삼사오육칠팔구";
 /** Guesses the final sound of a Latin word from its customary Korean transcription. A rare word may be misread. */
 function finalOfLatin(word: string): FinalSound {
   const lower = word.toLowerCase();
-  // abbreviations are spelled out, and only 엘, 알, 엠 and 엔 end with a consonant
-  if (word === word.toUpperCase() || !/[aeiouy]/.test(lower)) {
+  // An abbreviation is read letter by letter. Only L (엘), R (알), M (엠) and N (엔) end with a consonant.
+  const isAbbreviation = word === word.toUpperCase() || !/[aeiouy]/.test(lower);
+  if (isAbbreviation) {
     if (/[lr]$/.test(lower)) return "rieul";
     return /[mn]$/.test(lower) ? "consonant" : "vowel";
   }

@@ -10,9 +10,9 @@ const templateOf = ({ english }: Phrase): string =>
 /** Translates a phrase, falling back to English if it has no translation. */
 export function inKorean(phrase: Phrase): string {
   const template = templateOf(phrase);
-  return resolveParticles(
-    (KOREAN[template] ?? template).replace(/\{(\d)\}/g, (_, i) =>
-      formatPhraseValue(phrase.values[Number(i)], inKorean),
-    ),
+  const translation = KOREAN[template] ?? template;
+  const text = translation.replace(/\{(\d)\}/g, (_, index) =>
+    formatPhraseValue(phrase.values[Number(index)], inKorean),
   );
+  return resolveParticles(text);
 }

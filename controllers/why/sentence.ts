@@ -41,7 +41,7 @@ function formatNextStep({ next }: ControllerDecision, now: number): Phrase | "" 
 
 function formatClause(chain: DecisionChain, now: number, isFirst: boolean, translate: PhraseTranslator): Phrase {
   const { about, state, because, rule } = chain;
-  // messages of the API server may end with a full stop
+  // Remove the full stop that a message from the API server may end with.
   const reason = translate(because).replace(/\.$/, "");
   // `part` means that the reason describes a part of the object, such as its container.
   if (chain.part && !isFirst) return say`${subject(about)}'s ${reason}${formatNextStep(chain, now)}`;
@@ -54,7 +54,7 @@ export const flattenChain = (chain: DecisionChain): DecisionChain[] => [chain, .
 
 /**
  * Formats a chain as in `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in
- * CrashLoopBackOff, next try in 20 s`. `now` in milliseconds.
+ * CrashLoopBackOff, next try in 20 s`. `now` is in milliseconds.
  */
 export const sentence = (chain: DecisionChain, now: number, translate: PhraseTranslator): string =>
   flattenChain(chain)
@@ -66,19 +66,18 @@ export const sentence = (chain: DecisionChain, now: number, translate: PhraseTra
  * which component reported it, and how long it has lasted. Duplicate lines are omitted.
  */
 export function paragraph(chain: DecisionChain, now: number, translate: PhraseTranslator): string[] {
-  const remedies = flattenChain(chain).flatMap(({ unblocks, by, since }) =>
-    unblocks
-      ? [
-          since === undefined
-            ? say`continues when ${unblocks} (${by})`
-            : say`continues when ${unblocks} (${by}, for ${formatTimeSpan(now - since)})`,
-        ]
-      : [],
-  );
+  const remedies = flattenChain(chain).flatMap(({ unblocks, by, since }) => {
+    if (!unblocks) return [];
+    if (since === undefined) return [say`continues when ${unblocks} (${by})`];
+    return [say`continues when ${unblocks} (${by}, for ${formatTimeSpan(now - since)})`];
+  });
   return [sentence(chain, now, translate), ...new Set(remedies.map((remedy) => `  ${translate(remedy)}`))];
 }
 
-/** A reminder for clusters with a manual clock that timed steps do not happen by themselves. */
+/**
+ * Reminds the user that the cluster's clock is manual, and suggests advancing it to the next timed step, or by a minute
+ * if there is none.
+ */
 export function explainStoppedClock(chains: readonly DecisionChain[], now: number): Phrase {
   const dueTimes = chains.flatMap(flattenChain).flatMap(({ next }) => (next && next.at > now ? [next.at] : []));
   const seconds = dueTimes.length > 0 ? Math.ceil((Math.min(...dueTimes) - now) / 1000) : 60;

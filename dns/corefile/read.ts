@@ -1,7 +1,6 @@
+/** Parses directive arguments for plugins. Error messages match Caddy's (caddyfile/dispenser.go). */
 import { parseDuration } from "../../api/kinds/time.js";
 import { type CorefileDirective, CorefileError } from "./directive.js";
-
-// Parses directive arguments for plugins. Error messages match Caddy's (caddyfile/dispenser.go).
 
 /** The error for too many or too few arguments. */
 export const argError = ({ name, args, line }: CorefileDirective): CorefileError =>
@@ -33,7 +32,7 @@ export function parseFlag(property: CorefileDirective): true {
   return true;
 }
 
-/** Runs `read`, and adds the line to its errors. */
+/** Runs `read`. Any error that it throws becomes a CorefileError with this line number, unless it already is one. */
 export function atLine<T>(line: number, read: () => T): T {
   try {
     return read();
@@ -54,11 +53,10 @@ export const parseDurationArg = (text: string, line: number, errorPrefix?: (text
 
 /** Parses an integer like Go's strconv.Atoi. */
 export function parseIntArg(text: string, line: number): number {
-  if (/^[+-]?\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
-  throw new CorefileError(
-    line,
-    `strconv.Atoi: parsing ${JSON.stringify(text)}: ${/^[+-]?\d+$/.test(text) ? "value out of range" : "invalid syntax"}`,
-  );
+  const isInteger = /^[+-]?\d+$/.test(text);
+  if (isInteger && Number.isSafeInteger(Number(text))) return Number(text);
+  const problem = isInteger ? "value out of range" : "invalid syntax";
+  throw new CorefileError(line, `strconv.Atoi: parsing ${JSON.stringify(text)}: ${problem}`);
 }
 
 export const blockProperties = (directive: CorefileDirective): readonly CorefileDirective[] => directive.block ?? [];
@@ -66,7 +64,7 @@ export const blockProperties = (directive: CorefileDirective): readonly Corefile
 /** Maps property names to parsers. Each parser receives the current options and returns the fields to change. */
 export type PropertyReaders<T> = Readonly<Record<string, (property: CorefileDirective, before: T) => Partial<T>>>;
 
-/** Applies the properties in a directive's block to `defaults`. `unknown` creates the error for an unknown property. */
+/** Applies the properties in a directive's block to `defaults`. Throws if a property has no entry in `readers`. */
 export function parseProperties<T>(
   directive: CorefileDirective,
   defaults: T,

@@ -23,16 +23,17 @@ const UNSUPPORTED_SYNTAX: readonly [RegExp, string][] = [
 export function compileGoRegexp(text: string, line: number): RegExp {
   const parseError = (reason: string): CorefileError =>
     new CorefileError(line, `error parsing regexp: ${reason}: \`${text}\``);
+
   // Split off a leading flag group such as `(?i)`.
-  const [, flags = "", rest] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) as unknown as [
-    string,
-    string | undefined,
-    string,
-  ];
+  const [, flags = "", rest = ""] = /^(?:\(\?([ims]+)\))?(.*)$/s.exec(text) ?? [];
+
   // Escaped backslashes are removed for this check, so that they are not mistaken for the start of an escape.
-  for (const [pattern, reason] of UNSUPPORTED_SYNTAX)
-    if (pattern.test(rest.replace(/\\\\/g, ""))) throw parseError(reason);
+  const withoutEscapedBackslashes = rest.replace(/\\\\/g, "");
+  for (const [pattern, reason] of UNSUPPORTED_SYNTAX) {
+    if (pattern.test(withoutEscapedBackslashes)) throw parseError(reason);
+  }
   if (/\(\?[imsU-]+\)/.test(rest)) throw parseError("flags that do not stand first are not supported");
+
   // Translate Go's named groups, POSIX classes such as `[:alpha:]`, and the start and end anchors.
   const source = rest
     .replace(/\(\?P</g, "(?<")

@@ -35,9 +35,9 @@ export function podResolverConfig(
 ): ResolverConfig {
   const cluster = dnsPolicy === "ClusterFirstWithHostNet" || (dnsPolicy === "ClusterFirst" && !hostNetwork);
   const clusterSearch = cluster ? [`${namespace}.svc.${domain}`, `svc.${domain}`, domain] : [];
-  const search = [
-    ...new Set([...clusterSearch, ...(dnsConfig.searches ?? []).map((suffix) => suffix.replace(/\.$/, ""))]),
-  ];
+  const customSearch = (dnsConfig.searches ?? []).map((suffix) => suffix.replace(/\.$/, ""));
+  const search = [...new Set([...clusterSearch, ...customSearch])];
+
   const ndotsOption = dnsConfig.options?.findLast(({ name }) => name === "ndots")?.value;
   const defaultNdots = cluster ? NDOTS.cluster : NDOTS.machine;
   return {
@@ -54,5 +54,6 @@ export function podResolverConfig(
 export function candidates(name: string, { search, ndots }: ResolverConfig): readonly string[] {
   if (name.endsWith(".")) return [name.slice(0, -1)];
   const qualified = search.map((suffix) => `${name}.${suffix}`);
-  return name.split(".").length - 1 >= ndots ? [name, ...qualified] : [...qualified, name];
+  const dotCount = name.split(".").length - 1;
+  return dotCount >= ndots ? [name, ...qualified] : [...qualified, name];
 }

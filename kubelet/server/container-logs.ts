@@ -17,22 +17,28 @@ const INVALID_QUERY_BODY = '{"message": "Unable to decode query."}';
 const NUMBER_PARAMETERS = ["tailLines", "limitBytes", "sinceSeconds"] as const;
 const BOOLEAN_PARAMETERS = ["follow", "previous", "timestamps"] as const;
 
+function parseNumberParameter(name: string, text: string): number {
+  if (!/^-?\d{1,15}$/.test(text)) throw new ContainerLogError(400, INVALID_QUERY_BODY);
+  const minimum = name === "tailLines" ? 0 : 1;
+  if (Number(text) < minimum) throw new ContainerLogError(422, '{"message": "Invalid request."}');
+  return Number(text);
+}
+
+const parseBoolean = (text: string): boolean => !["false", "0"].includes(text.toLowerCase());
+
 function parseLogOptions(query: URLSearchParams): PodLogOptions {
   // The `tail` parameter overrides `tailLines`.
   const tail = query.get("tail");
   if (tail) query.delete("tailLines");
   if (tail && tail !== "all") query.set("tailLines", tail);
+
   const numbers = NUMBER_PARAMETERS.flatMap((name) => {
     const text = query.get(name);
-    if (text === null) return [];
-    if (!/^-?\d{1,15}$/.test(text)) throw new ContainerLogError(400, INVALID_QUERY_BODY);
-    if (Number(text) < (name === "tailLines" ? 0 : 1))
-      throw new ContainerLogError(422, '{"message": "Invalid request."}');
-    return [[name, Number(text)]];
+    return text === null ? [] : [[name, parseNumberParameter(name, text)]];
   });
   const flags = BOOLEAN_PARAMETERS.filter((name) => query.has(name)).map((name) => [
     name,
-    !["false", "0"].includes((query.get(name) ?? "").toLowerCase()),
+    parseBoolean(query.get(name) ?? ""),
   ]);
   const texts = ["sinceTime", "stream"].filter((name) => query.get(name)).map((name) => [name, query.get(name)]);
   return Object.fromEntries([...numbers, ...flags, ...texts]);

@@ -38,7 +38,9 @@ export function withDisks({ node, pods }: Summary, host: KubeletHost): object {
     capacityBytes,
     usedBytes,
   });
-  const layers = fsStats(sum([...usages.values()].flatMap(({ containers }) => containers.map(({ rootfs }) => rootfs))));
+
+  const allContainers = [...usages.values()].flatMap(({ containers }) => containers);
+  const layers = fsStats(sum(allContainers.map(({ rootfs }) => rootfs)));
   return {
     node: { ...node, fs: fsStats(total), runtime: { imageFs: layers, containerFs: layers } },
     pods: pods.map((stats) => {

@@ -5,6 +5,7 @@ import type { Pod } from "../../client/api.js";
 import type { LogChunks } from "../logs/index.js";
 import type { KubeletHost } from "./host.js";
 
+/** A folder, or a function that opens a log file. */
 type LogTreeEntry = Folder | (() => LogChunks);
 interface Folder extends ReadonlyMap<string, LogTreeEntry> {}
 
@@ -23,7 +24,8 @@ function buildLogTree({ pods, logFile }: KubeletHost): Folder {
       if (!containerID) continue;
       const file = (): LogChunks => logFile({ uid, container, restarts });
       podFolder.set(container, new Map([[`${restarts}.log`, file]]));
-      containers.set(`${name}_${namespace}_${container}-${containerID.replace(/^.*:\/\//, "")}.log`, file);
+      const idWithoutScheme = containerID.replace(/^.*:\/\//, "");
+      containers.set(`${name}_${namespace}_${container}-${idWithoutScheme}.log`, file);
     }
     byPod.set(`${namespace}_${name}_${uid}`, podFolder);
   }
@@ -35,7 +37,7 @@ function buildLogTree({ pods, logFile }: KubeletHost): Folder {
 
 const isFolder = (entry: LogTreeEntry): entry is Folder => typeof entry !== "function";
 
-/** Source: net/http dirList. */
+/** Renders a folder as an HTML page of links. Source: net/http dirList. */
 function renderListing(folder: Folder): string {
   const names = [...folder].map(([name, entry]) => (isFolder(entry) ? `${name}/` : name)).sort();
   const links = names.map((name) => `<a href="${encodeURI(name)}">${name}</a>\n`).join("");
@@ -53,8 +55,10 @@ export function findLog(host: KubeletHost, path: string): LogFileResponse {
   const segments = path.split("/").filter(Boolean);
   let entry: LogTreeEntry | undefined = buildLogTree(host);
   for (const segment of segments) entry = entry && isFolder(entry) ? entry.get(segment) : undefined;
-  const endsWithSlash = path === "" || path.endsWith("/");
   if (!entry) return undefined;
+
+  // The URL of a folder must end with a slash, and that of a file must not. Redirect any other URL.
+  const endsWithSlash = path === "" || path.endsWith("/");
   if (!isFolder(entry)) return endsWithSlash ? { redirect: `../${segments.at(-1)}` } : { file: entry() };
   return endsWithSlash ? { page: renderListing(entry) } : { redirect: `${segments.at(-1)}/` };
 }

@@ -27,6 +27,6 @@ export interface KubeletHost {
   readonly dns: { readonly address: string; readonly domain: string };
   /** The log of a container as `kubectl logs` shows it. */
   log(target: ContainerKey, options: PodLogOptions): Promise<LogChunks>;
-  /** The log as it is on the disk. */
+  /** The log of one run of a container, in the format of the node's log files. */
   logFile(attempt: ContainerAttempt): LogChunks;
 }

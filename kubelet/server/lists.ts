@@ -10,6 +10,7 @@ const encodePodList = (items: readonly object[]): string =>
  * pkg/kubelet/config.
  */
 function withConfigAnnotations({ metadata, spec, status }: Pod): object {
+  // Separate the fields that follow `annotations`, to keep the order of keys in the output.
   const { ownerReferences, finalizers, managedFields, annotations, ...head } = metadata;
   const configAnnotations = {
     "kubernetes.io/config.seen": status?.startTime ?? metadata.creationTimestamp,

@@ -38,7 +38,7 @@ export interface Summary {
   readonly pods: readonly PodStats[];
 }
 
-/** Builds CPU and memory statistics, assuming constant usage since `startTime`. `limit` is the available memory. */
+/** Builds CPU and memory statistics, assuming constant usage since `startTime`. */
 function buildUsageStats(
   { cpu, memory }: ComputeUsage,
   startTime: string,
@@ -91,10 +91,8 @@ export function buildSummary({
   const now = clock.now();
   const startTime = node.metadata.creationTimestamp ?? formatTime(now);
   const usageByPod = new Map(pods.map((pod) => [pod, usage.containers(pod)]));
-  const nodeUsage = usage.node(
-    node,
-    sumOfUsage([...usageByPod.values()].flatMap((containers) => [...containers.values()])),
-  );
+  const containerUsages = [...usageByPod.values()].flatMap((containers) => [...containers.values()]);
+  const nodeUsage = usage.node(node, sumOfUsage(containerUsages));
   return {
     node: {
       nodeName: node.metadata.name ?? "",

@@ -23,8 +23,9 @@ export function collectVolumeStats(
   const { namespace = "" } = pod.metadata;
   return (pod.spec.volumes ?? []).flatMap((volume) => {
     const claim = claimOf(pod, volume);
-    const usage = claim === undefined ? undefined : volumeUsage(namespace, claim);
-    if (claim === undefined || !usage) return [];
+    if (claim === undefined) return [];
+    const usage = volumeUsage(namespace, claim);
+    if (!usage) return [];
     const { capacity, used } = usage;
     return [
       {

@@ -15,6 +15,7 @@ const STALE_MS = 25_000;
  * duration again. Otherwise the first process to recover from an outage would take over all nodes.
  */
 export class Expiry {
+  /** For each Lease, its latest renewTime, and the local time at which that renewal was observed. */
   private readonly seen = new Map<string, { readonly renewTime: string | undefined; readonly at: number }>();
   private memberLeaseSeenAt: number;
   private reconnectedAt = 0;
@@ -35,6 +36,8 @@ export class Expiry {
     if (previous && previous.renewTime === spec?.renewTime) return;
     const at = this.now();
     this.seen.set(name, { renewTime: spec?.renewTime, at });
+
+    // Seeing a renewal of this process's own Lease proves that the watch works.
     if (name !== this.memberLeaseName) return;
     if (this.isStale) this.reconnectedAt = at;
     this.memberLeaseSeenAt = at;

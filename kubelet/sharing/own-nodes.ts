@@ -44,11 +44,15 @@ class OwnObjects<T extends Node | Pod> implements Informer<T> {
   }
 
   notifyAdded(node: string): void {
-    for (const object of this.source.byIndex(BY_NODE, node)) for (const handler of this.handlers) handler.add?.(object);
+    for (const object of this.source.byIndex(BY_NODE, node)) {
+      for (const handler of this.handlers) handler.add?.(object);
+    }
   }
+
   notifyDeleted(node: string): void {
-    for (const object of this.source.byIndex(BY_NODE, node))
+    for (const object of this.source.byIndex(BY_NODE, node)) {
       for (const handler of this.handlers) handler.delete?.(object);
+    }
   }
 
   get(namespace: string, name: string): T | undefined {
@@ -97,7 +101,7 @@ export function createOwnNodes(clusterInformers: Informers): OwnNodes {
     },
     delete(node) {
       if (!localNodes.has(node)) return;
-      // Do this first, so that the delete handlers find neither the node nor its pods.
+      // Remove the node before notifying, so that the delete handlers find neither the node nor its pods.
       localNodes.delete(node);
       pods.notifyDeleted(node);
       nodes.notifyDeleted(node);

@@ -15,8 +15,8 @@ interface SharePlan {
 }
 
 /**
- * Distributes nodes evenly among the live processes in `members`. Nodes held by non-members, such as an expiring
- * process, are not moved.
+ * Distributes nodes evenly among the live processes in `members`, and returns what the process named `identity` must
+ * do. Nodes held by non-members, such as an expiring process, are not moved.
  */
 export function shareNodes(nodes: readonly SharedNode[], members: readonly string[], identity: string): SharePlan {
   const nodesByMember = new Map<string, string[]>(members.map((member) => [member, []]));
@@ -25,21 +25,25 @@ export function shareNodes(nodes: readonly SharedNode[], members: readonly strin
     if (holder === undefined) free.push(name);
     else nodesByMember.get(holder)?.push(name);
   }
+
   const count = (member: string): number => nodesByMember.get(member)?.length ?? 0;
   // If the nodes do not divide evenly, the extra ones go to the processes that already have the most. That avoids
   // needless moves.
   const ranked = [...members].sort((a, b) => count(b) - count(a) || (a < b ? -1 : 1));
   const total = free.length + ranked.reduce((sum, member) => sum + count(member), 0);
-  const fairShare = (rank: number): number =>
-    Math.floor(total / ranked.length) + (rank < total % ranked.length ? 1 : 0);
-  // Lists each process once for every node that it lacks. The free nodes fill these vacancies in order, followed by the
-  // surplus nodes.
+  const baseShare = Math.floor(total / ranked.length);
+  const extraNodes = total % ranked.length;
+  const fairShare = (rank: number): number => (rank < extraNodes ? baseShare + 1 : baseShare);
+
+  // `vacancies` lists each process once for every node that it lacks.
   const vacancies = ranked.flatMap((member, rank) =>
     Array<string>(Math.max(0, fairShare(rank) - count(member))).fill(member),
   );
   const surplus = ranked.flatMap((member, rank) =>
     [...(nodesByMember.get(member) ?? [])].sort().slice(fairShare(rank)),
   );
+
+  // The free nodes fill the first vacancies, and the surplus nodes fill the remaining ones.
   free.sort();
   const ownNodes = new Set(nodesByMember.get(identity));
   return {

@@ -50,26 +50,25 @@ export function createStatusManager({
       current.metadata.uid === uid ? { ...current, status: buildStatus(current) } : undefined;
     await client(node).modify(namespace, name, change, { subresource: "status" });
   };
+
+  const computeStatus = (current: Pod, runtime: PodRuntime): PodStatus => {
+    const status = podStatus(resizing.podForStatus(current, runtime), runtime, hostIP(runtime.node), timestamp(now()));
+    const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
+    return withClaimedDevices(resizing.addResizeStatus(status, current, runtime), current, claimOf);
+  };
+
   return {
     async sync(pod, runtime) {
       if (!runtime.dirty) return;
       // Clear the flag before writing, so that a change during the write triggers another write.
       runtime.dirty = false;
-      let statusChange: readonly [before: PodStatus | undefined, after: PodStatus] | undefined;
+      let statusChange: { readonly before: PodStatus | undefined; readonly after: PodStatus } | undefined;
       try {
         await write(pod, runtime, (current) => {
-          const status = podStatus(
-            resizing.podForStatus(current, runtime),
-            runtime,
-            hostIP(runtime.node),
-            timestamp(now()),
-          );
-          const claimOf = (name: string) => deviceClaim(runtime.namespace, name);
-          const after = withClaimedDevices(resizing.addResizeStatus(status, current, runtime), current, claimOf);
-          statusChange = [current.status, after];
-          return after;
+          statusChange = { before: current.status, after: computeStatus(current, runtime) };
+          return statusChange.after;
         });
-        if (statusChange) terminations?.recordStatusChange(runtime.node, ...statusChange);
+        if (statusChange) terminations?.recordStatusChange(runtime.node, statusChange.before, statusChange.after);
       } catch (error) {
         runtime.dirty = true;
         throw error;

@@ -27,19 +27,23 @@ export class TerminationCounts {
         status?.[list as keyof typeof LISTS] ?? [];
       for (const { name, state } of statusesIn(after)) {
         const { exitCode, reason = "" } = state?.terminated ?? {};
-        if (exitCode === undefined || statusesIn(before).some((old) => old.name === name && old.state?.terminated))
-          continue;
-        const counts = this.nodes.get(node) ?? new Map<string, TerminationCount>();
-        this.nodes.set(node, counts);
-        const key = `${type} ${exitCode} ${reason}`;
-        const count = counts.get(key) ?? {
-          labels: { container_type: type, exit_code: `${exitCode}`, reason },
-          value: 0,
-        };
-        count.value++;
-        counts.set(key, count);
+        if (exitCode === undefined) continue;
+        const wasTerminated = statusesIn(before).some((old) => old.name === name && old.state?.terminated);
+        if (!wasTerminated) this.increment(node, type, exitCode, reason);
       }
     }
+  }
+
+  private increment(node: string, type: string, exitCode: number, reason: string): void {
+    const counts = this.nodes.get(node) ?? new Map<string, TerminationCount>();
+    this.nodes.set(node, counts);
+    const key = `${type} ${exitCode} ${reason}`;
+    const count = counts.get(key) ?? {
+      labels: { container_type: type, exit_code: `${exitCode}`, reason },
+      value: 0,
+    };
+    count.value++;
+    counts.set(key, count);
   }
 
   samplesFor(node: string): MetricFamily["samples"] {

@@ -7,6 +7,10 @@ import type { PodRuntime } from "../runtime-manager/runtime.js";
 import { isBackingOff } from "../runtime-manager/start-order.js";
 import { createFailedMountEvent } from "./volumes.js";
 
+// The backoff between attempts to mount a volume. Source: exponentialbackoff.go.
+const INITIAL_MOUNT_BACKOFF_MS = 500;
+const MAX_MOUNT_BACKOFF_MS = 122_000;
+
 /** The stages between a pod's admission and the creation of its sandbox. */
 export const MOUNTING: readonly PodStage[] = [
   {
@@ -16,8 +20,8 @@ export const MOUNTING: readonly PodStage[] = [
     notBefore: ({ runtime }) => runtime.mounting?.retryAt ?? 0,
     apply: ({ runtime, now, volumes, pod }) => {
       const failures = runtime.mounting?.failures ?? 0;
-      // The backoff starts at 500 ms and doubles up to 2 min 2 s. Source: exponentialbackoff.go.
-      runtime.mounting = { failures: failures + 1, retryAt: now + Math.min(500 * 2 ** failures, 122_000) };
+      const backoffMs = Math.min(INITIAL_MOUNT_BACKOFF_MS * 2 ** failures, MAX_MOUNT_BACKOFF_MS);
+      runtime.mounting = { failures: failures + 1, retryAt: now + backoffMs };
       return volumes.faults(pod).map((fault) => fault.event);
     },
     silent: true,
@@ -53,6 +57,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
     const isMounted = runtime.mounted;
     const problems = isMounted ? images.syncWarnings(pod) : volumes.unprocessed(pod);
     if (problems.length === 0) return undefined;
+
     const period = isMounted && !runtime.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
     let check = checks.get(runtime);
     // Start a new schedule at the first check, and again when the volumes become mounted.
@@ -60,6 +65,7 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
       check = { isMounted, at: now + (isMounted ? period : FIRST_CHECK_MS) };
       checks.set(runtime, check);
     }
+
     return {
       at: check.at,
       apply() {

@@ -25,7 +25,7 @@ const isJsonObject = (value: unknown): boolean => typeof value === "object" && v
 export function decodeValue(schema: KindSchema, value: unknown): Decoded {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson);
   const decoder = decoderFor(schema);
-  const object = decodeFast(decoder, value as ExactJson, false);
+  const object = decodeFast(decoder, value as ExactJson, /* counting */ false);
   if (object === undefined || fastDecodeState.unknown > 0) return decodeWithErrors(decoder, value as ExactJson);
   return { object: object as ApiObject, strictErrors: [] };
 }
@@ -34,8 +34,8 @@ export function decodeValue(schema: KindSchema, value: unknown): Decoded {
 export function decodeLoosely(schema: KindSchema, value: unknown): ApiObject {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson).object;
   const decoder = decoderFor(schema);
-  return (decodeFast(decoder, value as ExactJson, false) ??
-    decodeWithErrors(decoder, value as ExactJson).object) as ApiObject;
+  const object = decodeFast(decoder, value as ExactJson, /* counting */ false);
+  return (object ?? decodeWithErrors(decoder, value as ExactJson).object) as ApiObject;
 }
 
 /** A JSON text together with its parsed value. Uses JSON.parse unless that would lose information. */
@@ -66,15 +66,16 @@ export class JsonText {
   decode(schema: KindSchema): Decoded {
     if (!schema.builtIn) return decodeCustomText(schema, this);
     const decoder = decoderFor(schema);
-    if (this.keys >= 0) {
-      const object = decodeFast(decoder, this.value, true);
-      if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys)
-        return { object: object as ApiObject, strictErrors: [] };
-      // If the parsed value has fewer keys than the text, JSON.parse dropped duplicates. Parse again losslessly, so
-      // that they are reported.
-      return decodeWithErrors(decoder, countKeysDeep(this.value) === this.keys ? this.value : parseExactly(this.text));
-    }
-    return decodeWithErrors(decoder, this.value);
+    const isLossless = this.keys < 0;
+    if (isLossless) return decodeWithErrors(decoder, this.value);
+
+    const object = decodeFast(decoder, this.value, /* counting */ true);
+    if (object !== undefined && fastDecodeState.unknown === 0 && fastDecodeState.keys === this.keys)
+      return { object: object as ApiObject, strictErrors: [] };
+
+    // JSON.parse drops duplicate keys. To report them, the text must be parsed again losslessly.
+    const hasDuplicateKeys = countKeysDeep(this.value) !== this.keys;
+    return decodeWithErrors(decoder, hasDuplicateKeys ? parseExactly(this.text) : this.value);
   }
 
   /** The entries of the top-level object in order, duplicates included; undefined when it is not an object. */
@@ -103,7 +104,9 @@ export function rawJson(text: string): unknown {
     // Parse again, so that the syntax error has Go's wording.
     value = toPlainJson(parseExactly(text));
   }
-  return typeof value !== "object" || value === null || countJsonKeys(text) >= 0 ? value : new RawText(compact(text));
+  if (typeof value !== "object" || value === null) return value;
+  const isAlteredByParsing = countJsonKeys(text) < 0;
+  return isAlteredByParsing ? new RawText(compact(text)) : value;
 }
 
 /** Decodes stored JSON losslessly. */

@@ -29,7 +29,8 @@ export function parseYamlInteger(text: string): bigint | undefined {
   else magnitude = BigInt(decimal);
   const value = sign === "-" ? -magnitude : magnitude;
   // A number without a sign may use the range of uint64.
-  return value >= -INT64_LIMIT && value < (sign === "" ? INT64_LIMIT * 2n : INT64_LIMIT) ? value : undefined;
+  const upperLimit = sign === "" ? INT64_LIMIT * 2n : INT64_LIMIT;
+  return value >= -INT64_LIMIT && value < upperLimit ? value : undefined;
 }
 
 export const FLOAT = /^[-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?$/;
@@ -57,13 +58,14 @@ export function isTimestamp(text: string): boolean {
     localMinute,
     localSecond,
   ] = match.slice(1).map((part) => (part === undefined ? undefined : Number(part))) as number[];
-  const [hour = 0, minute = 0, second = 0] = [
-    zonedHour ?? localHour,
-    zonedMinute ?? localMinute,
-    zonedSecond ?? localSecond,
-  ];
-  if (hour > 23 || minute > 59 || second > 59 || (zoneHours ?? 0) > 24 || (zoneMinutes ?? 0) > 60) return false;
-  // Leap years repeat every 400 years, and day 0 is the last day of the month before.
+  const hour = zonedHour ?? localHour ?? 0;
+  const minute = zonedMinute ?? localMinute ?? 0;
+  const second = zonedSecond ?? localSecond ?? 0;
+  if (hour > 23 || minute > 59 || second > 59) return false;
+  if ((zoneHours ?? 0) > 24 || (zoneMinutes ?? 0) > 60) return false;
+
+  // `Date.UTC` counts months from 0, so this is day 0 of the next month, which means the last day of `month`. The year
+  // can be reduced modulo 400, because leap years repeat with that period.
   const daysInMonth = new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
   return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth;
 }
@@ -94,6 +96,7 @@ export function goFloat(value: number): string {
   return plainDecimal(value < 0, digits, power);
 }
 
+/** Formats a number without an exponent. `power` is the power of ten of the first digit: "125" and 1 give `12.5`. */
 function plainDecimal(negative: boolean, digits: string, power: number): string {
   const sign = negative ? "-" : "";
   if (power < 0) return `${sign}0.${"0".repeat(-power - 1)}${digits}`;

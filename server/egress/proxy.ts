@@ -41,9 +41,8 @@ export const isForwarded = (proxy: URL | undefined, { protocol }: Pick<EgressTar
 /** Builds the header that authenticates mockube to a proxy. */
 export function proxyHeaders({ username, password }: URL): { "proxy-authorization"?: string } {
   if (username === "" && password === "") return {};
-  return {
-    "proxy-authorization": `Basic ${Buffer.from(`${percentDecode(username)}:${percentDecode(password)}`).toString("base64")}`,
-  };
+  const credentials = `${percentDecode(username)}:${percentDecode(password)}`;
+  return { "proxy-authorization": `Basic ${Buffer.from(credentials).toString("base64")}` };
 }
 
 function percentDecode(text: string): string {
@@ -75,18 +74,17 @@ export async function connectThrough(
     throw new Error(`proxyconnect tcp: ${error.message}`);
   });
   if (isForwarded(proxy, target)) return socket;
+
   const reader = new ProxyResponseReader(socket, RESPONSE_TIMEOUT_MS);
   try {
-    if (!isSocks(proxy)) await requestTunnel(socket, reader, proxy, hostPort(target));
-    else
-      await socksHandshake(
-        socket,
-        reader,
-        target,
-        username ? { name: percentDecode(username), password: percentDecode(password) } : undefined,
-      ).catch((error: Error) => {
+    if (isSocks(proxy)) {
+      const credentials = username ? { name: percentDecode(username), password: percentDecode(password) } : undefined;
+      await socksHandshake(socket, reader, target, credentials).catch((error: Error) => {
         throw new Error(`socks connect tcp ${hostPort(proxyEndpoint)}->${hostPort(target)}: ${error.message}`);
       });
+    } else {
+      await requestTunnel(socket, reader, proxy, hostPort(target));
+    }
     reader.release();
     return socket;
   } catch (error) {

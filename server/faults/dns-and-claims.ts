@@ -64,7 +64,7 @@ function compileDnsPattern(text: string): (name: string) => boolean {
   return (name) => name.endsWith(suffix);
 }
 
-/** Compiles a DNS fault. Throws a 400 if it is invalid. `possible` lists the allowed failure modes. */
+/** Compiles a DNS fault. Throws a 400 if the fault is invalid. */
 export function nameRule<How extends string>(
   fault: NameFaultOptions<How>,
   possible: readonly How[],

@@ -50,6 +50,8 @@ export class RequestFaults {
   add(id: string, fault: RequestFault, revision: number): HitCount {
     const count = this.faults.add(id, compileFaultRule(fault, revision, this.kinds));
     if (fault.watch === undefined) return count;
+
+    // A watch fault also applies to the watches that are already open.
     for (const watch of [...this.watches]) {
       const triggered = this.faults.choose(watch.target, id);
       if (triggered) watch.applyFault(triggered);
@@ -58,7 +60,9 @@ export class RequestFaults {
   }
 
   remove(id: string): void {
-    if (this.faults.remove(id)) for (const watch of [...this.watches]) watch.release(id);
+    const wasRemoved = this.faults.remove(id);
+    if (!wasRemoved) return;
+    for (const watch of [...this.watches]) watch.release(id);
   }
 
   /** Returns the fault that a request triggers, if any. */
@@ -72,9 +76,11 @@ export class RequestFaults {
    */
   registerWatch(watch: OpenWatch, triggered?: TriggeredRequestFault): () => void {
     this.watches.add(watch);
-    if (triggered) watch.applyFault(triggered);
-    // the fault may have been removed while the watch was starting
-    if (triggered && !this.faults.has(triggered.id)) watch.release(triggered.id);
+    if (triggered) {
+      watch.applyFault(triggered);
+      // The fault may have been removed while the watch was starting.
+      if (!this.faults.has(triggered.id)) watch.release(triggered.id);
+    }
     return () => void this.watches.delete(watch);
   }
 }

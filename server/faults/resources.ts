@@ -5,10 +5,7 @@ import { kindNamed } from "../../api/kinds/resource-name.js";
 import { invalidFault, oneOf } from "./check.js";
 import { compilePattern } from "./pattern.js";
 
-/**
- * The kinds that a cluster serves. The array is replaced on each change, so reference equality shows that it is
- * unchanged.
- */
+/** The kinds that a cluster serves. Each change replaces the `all` array, so callers can detect a change with `!==`. */
 export interface ServedKinds {
   readonly all: readonly Kind[];
 }
@@ -86,20 +83,23 @@ function suggestBuiltIn(kinds: readonly Kind[], resourceName: string): string | 
   const name = rawName.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
   if (qualifier === undefined) return correctTypo(name, namesOf(builtInKinds));
+
   // Remove a version, such as the `v1.` of `v1.apps`.
   const group = qualifier.replace(/^v\d\w*\.?/, "");
   const withGroup = (found: string, groupName: string): string => (groupName ? `${found}.${groupName}` : found);
   const inGroup = builtInKinds.filter((kind) => kind.group === group);
-  // A CRD's group always contains a dot. Without a dot, the user must mean a built-in kind, so suggest the nearest
-  // name. With one, only correct typos.
-  const found = group.includes(".") ? correctTypo(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
+  // Only a group with a dot can belong to a CRD. In any other group the user must mean a built-in kind, so even a less
+  // similar name is worth suggesting.
+  const mayBeCustomGroup = group.includes(".");
+  const found = mayBeCustomGroup ? correctTypo(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
   if (found !== undefined) return withGroup(found, group);
+
   // The name may be right and the group wrong, so look for the name in other groups.
   const sameName = builtInKinds.filter(({ resource, singular }) => [resource, singular].includes(name));
-  const similar =
-    sameName.find((kind) => correctTypo(group, [kind.group]) !== undefined) ??
-    (group.includes(".") ? undefined : sameName[0]);
-  return similar && withGroup(name, similar.group);
+  const inSimilarGroup = sameName.find((kind) => correctTypo(group, [kind.group]) !== undefined);
+  if (inSimilarGroup) return withGroup(name, inSimilarGroup.group);
+  if (mayBeCustomGroup || sameName.length === 0) return undefined;
+  return withGroup(name, sameName[0].group);
 }
 
 function checkResourceName(resourceName: string, kinds: readonly Kind[]): void {
@@ -128,7 +128,9 @@ export function checkResource(text: string, { all }: ServedKinds): void {
     checkSubresource(subresourceName, { all });
     return;
   }
-  // a resource with the same name in another group may have other subresources, such as the pods of metrics.k8s.io
+
+  // Collect the subresources from every group that has a resource of this name. For example, metrics.k8s.io also has
+  // `pods`.
   const subresources = all.filter(({ resource }) => resource === kind.resource).flatMap(subresourcesOf);
   if (subresourceName === "" || subresources.some(compilePattern(subresourceName))) return;
   const available = subresources.length > 0 ? `, only ${oneOf([...new Set(subresources)])}.` : ".";
@@ -143,7 +145,8 @@ export function checkResource(text: string, { all }: ServedKinds): void {
  */
 export function checkSubresource(text: string, { all }: ServedKinds): void {
   const names = new Set(all.flatMap(subresourcesOf));
-  const suggestion = text === "" || text.endsWith("*") || names.has(text) ? undefined : correctTypo(text, names);
+  if (text === "" || text.endsWith("*") || names.has(text)) return;
+  const suggestion = correctTypo(text, names);
   if (suggestion !== undefined)
     throw invalidFault(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(suggestion)}?`);
 }

@@ -1,5 +1,7 @@
-/** Compiles FlowSchemas and PriorityLevelConfigurations for request classification. A "seat" is the capacity
- * for one concurrent request. */
+/**
+ * Compiles FlowSchemas and PriorityLevelConfigurations for request classification. A "seat" is the capacity for one
+ * concurrent request.
+ */
 import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
 import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
@@ -16,7 +18,7 @@ export interface FlowSchemaConfig {
   readonly uid: string;
   readonly precedence: number;
   readonly rules: readonly FlowRule[];
-  /** How requests of this flow schema are divided into flows. */
+  /** How requests are divided into flows: `ByUser` or `ByNamespace`. */
   readonly method: string | undefined;
   readonly level: LevelConfig;
 }
@@ -57,6 +59,7 @@ function decodeWithMandatory<S>(
 }
 
 const NO_DEMAND: SeatDemand = { peak: 0, smoothed: 0 };
+const NO_SEATS: SeatBounds = { nominal: 0, least: 0, most: 0 };
 
 /**
  * Divides the server's seats among the priority levels according to their demand. Both maps and the result are keyed by
@@ -68,11 +71,7 @@ export function computeSeats(
 ): Map<string, number> {
   const allLevels = [...levels.values()];
   const limitedLevels = allLevels.filter(({ spec }) => spec.type !== "Exempt");
-  const exemptBounds = allLevels.find(({ spec }) => spec.type === "Exempt")?.bounds ?? {
-    nominal: 0,
-    least: 0,
-    most: 0,
-  };
+  const exemptBounds = allLevels.find(({ spec }) => spec.type === "Exempt")?.bounds ?? NO_SEATS;
   const seats = allocate(
     limitedLevels.map(({ name, bounds }) => {
       const { peak, smoothed } = demands.get(name) ?? NO_DEMAND;
@@ -93,19 +92,22 @@ function compileFlowConfig(schemas: readonly KeyValue[], levelEntries: readonly 
   const levels = new Map(
     levelObjects.map((object, i): [string, LevelConfig] => [object.name, { ...object, bounds: bounds[i] }]),
   );
+
   const sorted = decodeWithMandatory<FlowSchemaSpec>(schemas, flowSchema, MANDATORY_SCHEMAS)
     .flatMap(({ name, uid, spec }): FlowSchemaConfig[] => {
       const level = levels.get(spec.priorityLevelConfiguration.name);
+      if (!level) return [];
       const { matchingPrecedence: precedence = 0, distinguisherMethod } = spec;
-      return level
-        ? [{ name, uid, precedence, rules: compileFlowRules(spec), method: distinguisherMethod?.type, level }]
-        : [];
+      return [{ name, uid, precedence, rules: compileFlowRules(spec), method: distinguisherMethod?.type, level }];
     })
     .sort((a, b) => a.precedence - b.precedence || (a.name < b.name ? -1 : 1));
   return { schemas: sorted, levels, idle: computeSeats(levels, new Map()) };
 }
 
-/** Caches compiled configurations by their first store entry, so that forks with unchanged entries share them. */
+/**
+ * Caches each compiled configuration under the first of its store entries. A forked cluster shares its parent's
+ * entries, and can therefore reuse the configuration.
+ */
 const configCache = new WeakMap<KeyValue, { readonly entries: readonly KeyValue[]; readonly config: FlowConfig }>();
 
 export function getFlowConfig(schemas: readonly KeyValue[], levels: readonly KeyValue[]): FlowConfig {

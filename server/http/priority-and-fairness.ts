@@ -34,7 +34,9 @@ const REQUEST_TIMEOUT_MS = 60_000;
  */
 function maxQueueWaitMs(query: URLSearchParams): number {
   const input = query.get("timeout");
-  return Math.min((input && parseDuration(input)) || REQUEST_TIMEOUT_MS, REQUEST_TIMEOUT_MS) / 4;
+  const requestedTimeoutMs = input && parseDuration(input);
+  const timeoutMs = requestedTimeoutMs ? Math.min(requestedTimeoutMs, REQUEST_TIMEOUT_MS) : REQUEST_TIMEOUT_MS;
+  return timeoutMs / 4;
 }
 
 /** The parsed request. */
@@ -47,8 +49,8 @@ export interface ApiRequest {
 }
 
 /**
- * One request at its priority level. It needs a seat (one unit of the level's concurrency limit) only while it waits
- * for a webhook or another server.
+ * A request that has been assigned to a priority level. A seat is one unit of the level's concurrency limit. The
+ * request needs a seat only while it waits for a webhook or another server.
  */
 class PrioritizedRequest {
   private seat: Promise<FlowSeat> | undefined;
@@ -70,7 +72,9 @@ class PrioritizedRequest {
     return this.seat;
   }
 
-  /** See `Services.waitExternal`. */
+  /**
+   * Acquires a seat, then runs `wait`, which calls a webhook or another server. Adds the elapsed time to `waitedMs`.
+   */
   readonly waitExternal: NonNullable<Services["waitExternal"]> = async (wait) => {
     const startTime = performance.now();
     try {
@@ -84,6 +88,7 @@ class PrioritizedRequest {
   releaseSeat(): void {
     this.seat?.then(
       (seat) => this.level.releaseSeat(seat),
+      // A request that was refused a seat has nothing to release.
       () => {},
     );
     this.seat = undefined;
@@ -133,10 +138,12 @@ export function applyFlowControl(
 ): Promise<FlowSeat> | undefined {
   const { request, reply, pathname, parsed } = apiRequest;
   if (isLongRunning(parsed, pathname)) return undefined;
+
   const schema = flows.classify(user, getAttributes);
   reply
     .header("x-kubernetes-pf-flowschema-uid", schema.uid)
     .header("x-kubernetes-pf-prioritylevel-uid", schema.level.uid);
+
   const level = flows.getLevel(schema.level);
   level.countRequest(schema.name);
   if (level.isExempt) return undefined;

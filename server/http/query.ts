@@ -45,11 +45,14 @@ export function integerParameter(query: URLSearchParams, name: string): number |
 }
 
 /**
- * Returns `value` if it is a safe integer. Otherwise, parses `text` again as a bigint, which is how such integers are
- * decoded in request bodies.
+ * Like `integerParameter`, but returns a bigint outside the safe integer range, as the decoder of request bodies does.
  */
-const toExactInteger = (value: number | undefined, text: string | null): number | bigint | undefined =>
-  value === undefined || text === null || Number.isSafeInteger(value) ? value : BigInt(text.replace("+", ""));
+function exactIntegerParameter(query: URLSearchParams, name: string): number | bigint | undefined {
+  const text = query.get(name);
+  if (text === null) return undefined;
+  const value = integerParameter(query, name);
+  return Number.isSafeInteger(value) ? value : BigInt(text.replace("+", ""));
+}
 
 /** ListOptions from the URL. */
 export interface ListQuery extends ListParameters {
@@ -72,28 +75,26 @@ export function parseListQuery(query: URLSearchParams, forceWatch = false, relea
   let sendInitialEvents = booleanParameter(query, "sendInitialEvents");
   let match = query.get("resourceVersionMatch") ?? "";
   const continueToken = query.get("continue") ?? "";
-  // By default, a watch whose resourceVersion is "" or "0" sends the existing objects first, and marks where they end
-  // (SetListOptionsDefaults). The legacy `/watch/` paths do not get this default, because they do not set the `watch`
-  // parameter.
-  if (
-    watch &&
-    hasWatchList &&
-    match === "" &&
-    sendInitialEvents === undefined &&
-    (resourceVersion === "" || resourceVersion === "0")
-  ) {
+
+  // By default, a watch without a specific resourceVersion first sends the existing objects. The legacy `/watch/` paths
+  // do not get this default, because they lack the `watch` parameter. Source: SetListOptionsDefaults.
+  const hasSpecificVersion = resourceVersion !== "" && resourceVersion !== "0";
+  const usesDefaults = match === "" && sendInitialEvents === undefined;
+  if (watch && hasWatchList && usesDefaults && !hasSpecificVersion) {
     sendInitialEvents = true;
     match = "NotOlderThan";
   }
+
   const labelSelector = query.get("labelSelector") ?? "";
   const fieldSelector = query.get("fieldSelector") ?? "";
   const errors = watch
     ? validateWatchOptions(match, continueToken, sendInitialEvents, hasWatchList)
     : validateListOptions(match, continueToken, resourceVersion, sendInitialEvents);
-  // Let an invalid selector throw before the other errors. Upstream rejects it while decoding the options, which
-  // precedes validation.
+  // Upstream reports an invalid selector before any validation error, because it parses selectors while decoding the
+  // options. `parseSelectors` is called here only to throw that error first.
   if (errors.length > 0) parseSelectors(labelSelector, fieldSelector);
   throwIfInvalid("ListOptions", errors);
+
   return {
     watch: watch || forceWatch,
     labelSelector,
@@ -165,10 +166,7 @@ export interface WriteQuery {
   readonly options: NonNullable<RequestContext["options"]>;
 }
 
-/**
- * Parses CreateOptions, UpdateOptions or PatchOptions from the URL. If `applying`, a field manager is required. Source:
- * meta/v1/validation.
- */
+/** Parses CreateOptions, UpdateOptions or PatchOptions from the URL. Source: meta/v1/validation. */
 export function parseWriteQuery(
   query: URLSearchParams,
   kind: "CreateOptions" | "UpdateOptions" | "PatchOptions",
@@ -187,12 +185,15 @@ export function parseWriteQuery(
     if (!applying && force !== undefined) errors.push(forbidden("force", "may not be specified for non-apply patch"));
   }
   errors.push(...validateFieldManager(fieldManager, "fieldManager"));
+
   const dryRunValues = query.getAll("dryRun");
   errors.push(...validateDryRun(dryRunValues));
+
   const validation = query.get("fieldValidation") ?? "";
   if (!["", "Ignore", "Warn", "Strict"].includes(validation))
     errors.push(notSupportedText("fieldValidation", validation, ["", "Ignore", "Strict", "Warn"]));
   throwIfInvalid(kind, errors);
+
   const options = { ...(fieldManager ? { fieldManager } : {}), ...(validation ? { fieldValidation: validation } : {}) };
   return {
     dryRun: dryRunValues.length > 0,
@@ -212,14 +213,14 @@ function parsePreconditions(query: URLSearchParams): DeleteParameters["precondit
   return uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };
 }
 
-/** Parses deleteOptions from the decoded body or, without a body, from the URL. */
+/** Parses DeleteOptions from the decoded body or, without a body, from the URL. */
 export function parseDeleteQuery(
   query: URLSearchParams,
   body: Readonly<Record<string, unknown>> | undefined,
   release = DEFAULT_RELEASE,
 ): { options: DeleteParameters; dryRun: boolean } {
   const source = body ?? {
-    gracePeriodSeconds: toExactInteger(integerParameter(query, "gracePeriodSeconds"), query.get("gracePeriodSeconds")),
+    gracePeriodSeconds: exactIntegerParameter(query, "gracePeriodSeconds"),
     preconditions: parsePreconditions(query),
     propagationPolicy: query.get("propagationPolicy") ?? undefined,
     orphanDependents: booleanParameter(query, "orphanDependents"),

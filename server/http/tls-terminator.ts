@@ -43,15 +43,31 @@ const inProcessSockets = new WeakSet<Socket>();
 export const isInProcessSocket = (socket: Socket | undefined): boolean =>
   socket !== undefined && inProcessSockets.has(socket);
 
-/** Source: net/http server.go. */
+/** The response to a plain HTTP request on a TLS port. Source: net/http server.go. */
 const NOT_TLS = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
+
+/** Builds a key that is the same for a TCP socket and for the TLS socket that wraps it. */
+const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string =>
+  `${localPort} ${remoteAddress} ${remotePort}`;
+
+/**
+ * Returns a function that provides the TLS context. Creating a context is slow, so it is reused until the client CAs
+ * change.
+ */
+function cacheSecureContext(options: TlsOptions): () => SecureContext {
+  let cached: { readonly clients: unknown; readonly context: SecureContext } | undefined;
+  return () => {
+    const clients = options.clients();
+    if (cached?.clients !== clients) cached = { clients, context: createSecureContext(tlsSettings(options)) };
+    return cached.context;
+  };
+}
 
 export function createTlsTerminator(options: TlsOptions): TlsTerminator {
   const tlsServer = createTlsServer(tlsSettings(options));
   trackClientCertificates(tlsServer, options);
-  // Builds a key that is the same for a TCP socket and for the TLS socket that wraps it.
-  const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string =>
-    `${localPort} ${remoteAddress} ${remotePort}`;
+  const getSecureContext = cacheSecureContext(options);
+
   const serversByAddress = new Map<string, { readonly server: Server }>();
   /** In-process connections are tracked by identity, because simulated addresses can repeat across clusters. */
   const serversBySocket = new WeakMap<Socket, { readonly server: Server }>();
@@ -61,21 +77,17 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
     else socket.destroy();
   });
   tlsServer.on("tlsClientError", handleClientError);
-  let cached: { readonly clients: unknown; readonly context: SecureContext } | undefined;
-  /** the context is slow to create, so it is cached until the client CAs change */
-  const getSecureContext = (): SecureContext => {
-    const clients = options.clients();
-    if (cached?.clients !== clients) cached = { clients, context: createSecureContext(tlsSettings(options)) };
-    return cached.context;
-  };
+
   return {
     accept(socket, server) {
       if (socket.destroyed) return;
       const key = addressKey(socket);
       const registration = { server };
       serversByAddress.set(key, registration);
-      // Delete only this registration, because a newer connection may have reused the addresses.
-      socket.once("close", () => serversByAddress.get(key) === registration && serversByAddress.delete(key));
+      socket.once("close", () => {
+        // Delete only this registration, because a newer connection may have reused the addresses.
+        if (serversByAddress.get(key) === registration) serversByAddress.delete(key);
+      });
       tlsServer.emit("connection", socket);
     },
     acceptInProcess(connection, server) {
@@ -85,6 +97,7 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
       Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
       serversBySocket.set(socket, { server });
       inProcessSockets.add(socket);
+
       const onHandshakeError = ({ code }: NodeJS.ErrnoException): void => {
         if (code === "ERR_SSL_HTTP_REQUEST") connection.end(NOT_TLS);
         else connection.destroy();
@@ -124,6 +137,7 @@ export async function createAttachedServer(
     (request as RequestWithContext)[SERVER_CONTEXT] = serverContext;
     routing(request, response);
   };
+
   const server = createServer(HTTP_SERVER_OPTIONS, onRequest);
   // Deno treats a server that is not listening as shutting down, and would close each connection after one response.
   Object.defineProperty(server, "listening", { value: true });

@@ -6,18 +6,18 @@ import { loadOnce } from "../codec/lazy.js";
 import type { UpgradeConnection } from "./upgrade.js";
 
 export interface WatchOutput {
-  /** Tells the client that the watch has begun. `mediaType` is that of its events. */
+  /** Tells the client that the watch has begun, and which media type the events will have. */
   begin(mediaType: string): void;
   /** The callback runs when the events have been flushed. */
   send(events: readonly Buffer[], onSent?: () => void): void;
   /** Bytes that the client has not read yet. */
   readonly bufferedBytes: number;
   end(): void;
-  /** Runs when the client has gone, or `end` has been called. */
+  /** Registers a callback that runs when the client disconnects or `end` is called. */
   onClose(run: () => void): void;
 }
 
-/** An output that can be paused. Events are buffered until `release`. */
+/** An output that can be paused. Between `hold` and `release`, events are buffered instead of sent. */
 export interface PausableOutput extends WatchOutput {
   hold(): void;
   release(): void;
@@ -25,11 +25,12 @@ export interface PausableOutput extends WatchOutput {
 
 /** Wraps an output so that it can be paused. `onEvents` receives the number of events in each batch. */
 export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
+  /** The events that are being held back. Undefined while the output is not paused. */
   let buffered: Buffer[] | undefined;
   let bytes = 0;
   /**
-   * The `onSent` callback of the latest buffered batch. Earlier callbacks are dropped: once this batch is sent, so are
-   * all before it.
+   * The `onSent` callback of the latest held batch. The callbacks of earlier batches are dropped, because this one also
+   * confirms that they were sent.
    */
   let whenSent: (() => void) | undefined;
   return {
@@ -72,8 +73,10 @@ export function bodyOutput(response: ServerResponse): WatchOutput {
       });
       response.flushHeaders();
     },
-    send: (events, onSent) =>
-      void response.write(events.length === 1 ? events[0] : Buffer.concat(events), onSent && (() => onSent())),
+    send(events, onSent) {
+      const chunk = events.length === 1 ? events[0] : Buffer.concat(events);
+      response.write(chunk, onSent && (() => onSent()));
+    },
     get bufferedBytes() {
       return response.writableLength;
     },
@@ -100,7 +103,7 @@ export function gzipBodyOutput(response: ServerResponse): WatchOutput {
   return output;
 }
 
-/** The origins that url.ParseRequestURI accepts. */
+/** Matches an Origin header that Go's url.ParseRequestURI accepts: one that starts with a scheme or a slash. */
 const VALID_ORIGIN = /^([a-z][a-z0-9+.-]*:|\/)/i;
 /** The length prefix of a protobuf event, which WebSocket messages omit. */
 const FRAME_BYTES = 4;
@@ -127,6 +130,7 @@ export async function webSocketOutput(
     socket.end(`HTTP/1.1 ${errorStatus}\r\n\r\n`);
     return undefined;
   }
+
   const { WebSocketServer } = await loadWs();
   let client: import("ws").WebSocket | undefined;
   return {
@@ -137,13 +141,11 @@ export async function webSocketOutput(
       });
     },
     send(events, onSent) {
-      const last = events.length - 1;
-      for (const [i, event] of events.entries())
-        client?.send(
-          binary ? event.subarray(FRAME_BYTES) : event,
-          { binary },
-          i === last && onSent ? () => onSent() : undefined,
-        );
+      for (const [i, event] of events.entries()) {
+        const message = binary ? event.subarray(FRAME_BYTES) : event;
+        const isLast = i === events.length - 1;
+        client?.send(message, { binary }, isLast && onSent ? () => onSent() : undefined);
+      }
     },
     get bufferedBytes() {
       return client?.bufferedAmount ?? 0;

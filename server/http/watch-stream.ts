@@ -1,4 +1,5 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
+import type { ApiObject } from "../../api/kinds/object.js";
 import type { KeyValue } from "../../storage/store.js";
 import { withSortedKeys } from "../codec/custom.js";
 import { stringify, withTypeMeta } from "../codec/encode.js";
@@ -16,7 +17,7 @@ import type { WatchOutput } from "./watch-output.js";
 import { type QueuedWatchEvent, type WatchEncoder, WatchQueue } from "./watch-queue.js";
 
 /**
- * The clock for the timers of streams. It always follows real time, as clients do, even if the cluster's clock is
+ * The clock for a stream's timers. Clients run in real time, so this clock does too, even if the cluster's clock is
  * advanced manually.
  */
 export interface StreamClock {
@@ -31,6 +32,7 @@ interface WatchStreamRequest {
   readonly query: ListQuery;
   readonly selection: Selection;
   readonly accepted: NegotiatedMediaType;
+  /** Returns the `includeObject` parameter, which says how much of an object each Table row contains. */
   includeObject(): IncludeObject;
   /** The encoder when the client gets protobuf. */
   readonly protobuf: ProtobufResponseEncoder | undefined;
@@ -40,7 +42,7 @@ interface WatchStreamRequest {
 const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
 /** The interval between bookmark events (upstream's cacher.bookmarkFrequency). */
 const BOOKMARK_MS = 60_000;
-/** A watch without `timeoutSeconds` ends after a random time between this and twice this. */
+/** A watch without `timeoutSeconds` gets a random timeout, from this minimum up to twice as long. */
 const MIN_TIMEOUT_MS = 1_800_000;
 /**
  * The last bookmark is sent this long before the watch times out, so that the client's next watch starts near the
@@ -50,8 +52,7 @@ const BEFORE_END_MS = 2000;
 
 /**
  * Streams a watch until it times out, is stopped, or the client disconnects or falls too far behind. Returns a function
- * that stops it, optionally with a final ERROR event. Errors during setup are thrown. As upstream, a compacted
- * resourceVersion instead gets status 200 and an ERROR event.
+ * that stops the watch, optionally with a final ERROR event. Throws if the request is invalid.
  */
 export function streamWatch(
   services: Services,
@@ -60,12 +61,12 @@ export function streamWatch(
   output: WatchOutput,
   request: WatchStreamRequest,
 ): (reason?: ApiError) => void {
-  const { accepted, query, kind } = request;
-  const { protobuf } = request;
+  const { accepted, query, kind, protobuf } = request;
   // Validate the resourceVersion now, so that its error takes precedence over an unacceptable media type.
   parseResourceVersion(query.resourceVersion, bareError);
   if (accepted.mediaType === "application/yaml")
     throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
+
   const encoder = createWatchEncoder(request, () => services.now());
   const queue = new WatchQueue(output, encoder);
   let isOpen = true;
@@ -82,6 +83,7 @@ export function streamWatch(
     },
     reader: { pause: (ms) => new Promise((resolve) => void clock.setTimeout(resolve, ms)), disconnect: () => stop() },
   };
+
   let failure: ApiError | undefined;
   let watcher: ActiveWatch | undefined;
   try {
@@ -92,22 +94,26 @@ export function streamWatch(
     if (![410, 504].includes((error as ApiError).status?.code ?? 0)) throw error;
     failure = error as ApiError;
   }
+
   const timers: { timeout?: unknown; bookmark?: unknown } = {};
-  // End the watch if the kind's CRD is deleted or changed. The client must then start a new one (crdHandler.tearDown).
+  // End the watch if the kind's CRD is deleted or changed. Source: crdHandler.tearDown.
   const unsubscribe = kind.schema.builtIn
     ? undefined
-    : services.kinds.subscribe(({ removed }) => removed.includes(kind) && stop());
+    : services.kinds.subscribe(({ removed }) => {
+        if (removed.includes(kind)) stop();
+      });
+
   function stop(reason?: ApiError): void {
     if (!isOpen) return;
     isOpen = false;
     queue.end();
-    if (reason)
-      output.send([protobuf ? protobufEvent(protobuf, "ERROR", reason.status) : jsonEvent("ERROR", reason.status)]);
+    if (reason) output.send([encodeEvent(protobuf, "ERROR", reason.status)]);
     unsubscribe?.();
     watcher?.stop();
     for (const timer of Object.values(timers)) clock.clearTimeout(timer);
     output.end();
   }
+
   output.begin(protobuf ? `${accepted.mediaType};stream=watch` : accepted.mediaType);
   queue.begin();
   if (failure) {
@@ -115,6 +121,7 @@ export function streamWatch(
     return stop;
   }
   output.onClose(() => stop());
+
   const timeout = query.timeoutSeconds ? Math.max(0, query.timeoutSeconds) * 1000 : MIN_TIMEOUT_MS * (1 + random());
   timers.timeout = clock.setTimeout(stop, timeout);
   if (query.allowWatchBookmarks) {
@@ -125,8 +132,8 @@ export function streamWatch(
     };
     const onBookmarkDue = (): void => {
       if (!isOpen) return;
-      // If the watch started at a resourceVersion that the store has not reached yet, a bookmark must not name an
-      // earlier one.
+      // The client may have asked for a resourceVersion that the store has not reached yet. Never send a bookmark with
+      // a lower version than the requested one.
       const revision = Math.max(Number(query.resourceVersion || "0"), services.store.revision);
       watcher?.afterDelivery(() => send([{ type: "BOOKMARK", revision, initialEventsEnd: false }]));
       scheduleBookmark();
@@ -139,54 +146,61 @@ export function streamWatch(
 const EMPTY_BUFFER = Buffer.alloc(0);
 const INITIAL_END = { "k8s.io/initial-events-end": "true" };
 
-const jsonEvent = (type: string, object: unknown): Buffer => Buffer.from(`${stringify({ type, object })}\n`);
+/** Encodes an event as protobuf if there is a protobuf encoder, and otherwise as a line of JSON. */
+function encodeEvent(protobuf: ProtobufResponseEncoder | undefined, type: string, object: object): Buffer {
+  if (protobuf) return protobuf.watchFrame(type, protobuf.encodeProtobuf(object) ?? EMPTY_BUFFER);
+  return Buffer.from(`${stringify({ type, object })}\n`);
+}
 
-const protobufEvent = (protobuf: ProtobufResponseEncoder, type: string, object: object): Buffer =>
-  protobuf.watchFrame(type, protobuf.encodeProtobuf(object) ?? EMPTY_BUFFER);
-
-function createWatchEncoder(request: WatchStreamRequest, now: () => number): WatchEncoder {
-  const { kind, accepted, protobuf } = request;
-  const apiVersion = apiVersionOf(kind);
-  const version = accepted.version ?? "v1";
-  const encodeEvent = (type: string, object: object): Buffer =>
-    protobuf ? protobufEvent(protobuf, type, object) : jsonEvent(type, object);
-  const bookmarkMeta = (revision: number, isInitialEventsEnd: boolean) => ({
+const bookmarkObject = (revision: number, isInitialEventsEnd: boolean): ApiObject => ({
+  metadata: {
     resourceVersion: String(revision),
     ...(isInitialEventsEnd ? { annotations: INITIAL_END } : {}),
-  });
-  if (accepted.as === "Table") {
-    const includeObject = request.includeObject();
-    let isFirstEvent = true;
-    const table = (object: { metadata: object }, resourceVersion: string | undefined) => {
-      const value = toTable(
-        kind,
-        [object],
-        { resourceVersion },
-        { now: now(), includeObject, version, withoutColumns: !isFirstEvent },
-      );
-      isFirstEvent = false;
-      return value;
-    };
-    return {
-      item: ({ type, entry }) => encodeEvent(type, table(decodeEntry(entry, kind), String(entry.revision))),
-      bookmark: (revision, isInitialEventsEnd) =>
-        encodeEvent(
-          "BOOKMARK",
-          table({ metadata: { ...bookmarkMeta(revision, isInitialEventsEnd) } }, String(revision)),
-        ),
-    };
-  }
-  // a watch event cannot be converted to a list, so upstream silently drops every event
+  },
+});
+
+function createWatchEncoder(request: WatchStreamRequest, now: () => number): WatchEncoder {
+  const { accepted } = request;
+  if (!accepted.as) return createObjectEncoder(request);
+  if (accepted.as === "Table") return createTableEncoder(request, now);
+  // A watch event cannot be converted to a list, so upstream silently drops every event.
   if (accepted.as === "PartialObjectMetadataList") return { item: () => EMPTY_BUFFER, bookmark: () => EMPTY_BUFFER };
-  if (accepted.as)
-    return {
-      item: ({ type, entry }) => encodeEvent(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
-      bookmark: (revision, isInitialEventsEnd) =>
-        encodeEvent(
-          "BOOKMARK",
-          toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, isInitialEventsEnd) }, version),
-        ),
-    };
+  return createMetadataEncoder(request);
+}
+
+/** Encodes each event's object as a Table with one row. Only the first event has the column definitions. */
+function createTableEncoder(request: WatchStreamRequest, now: () => number): WatchEncoder {
+  const { kind, accepted, protobuf } = request;
+  const version = accepted.version ?? "v1";
+  const includeObject = request.includeObject();
+  let isFirstEvent = true;
+  const encode = (type: string, object: ApiObject, revision: number): Buffer => {
+    const options = { now: now(), includeObject, version, withoutColumns: !isFirstEvent };
+    const table = toTable(kind, [object], { resourceVersion: String(revision) }, options);
+    isFirstEvent = false;
+    return encodeEvent(protobuf, type, table);
+  };
+  return {
+    item: ({ type, entry }) => encode(type, decodeEntry(entry, kind), entry.revision),
+    bookmark: (revision, isInitialEventsEnd) =>
+      encode("BOOKMARK", bookmarkObject(revision, isInitialEventsEnd), revision),
+  };
+}
+
+/** Encodes each event's object as PartialObjectMetadata. */
+function createMetadataEncoder({ kind, accepted, protobuf }: WatchStreamRequest): WatchEncoder {
+  const version = accepted.version ?? "v1";
+  const encode = (type: string, object: ApiObject): Buffer =>
+    encodeEvent(protobuf, type, toPartialObjectMetadata(kind, object, version));
+  return {
+    item: ({ type, entry }) => encode(type, decodeEntry(entry, kind)),
+    bookmark: (revision, isInitialEventsEnd) => encode("BOOKMARK", bookmarkObject(revision, isInitialEventsEnd)),
+  };
+}
+
+/** Encodes each event with its whole object. */
+function createObjectEncoder({ kind, protobuf }: WatchStreamRequest): WatchEncoder {
+  const apiVersion = apiVersionOf(kind);
   const encode = (type: string, entry: KeyValue): Buffer =>
     protobuf
       ? protobuf.watchFrame(type, protobuf.encodeEntry(entry, kind, decodeEntry))
@@ -209,8 +223,8 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
     // A bookmark is an otherwise empty object of the watched kind. It still has the fields that Go always writes, such
     // as `spec: {containers: null}`.
     bookmark(revision, isInitialEventsEnd) {
-      const object = canonicalize(kind, { metadata: bookmarkMeta(revision, isInitialEventsEnd) });
-      return encodeEvent("BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
+      const object = canonicalize(kind, bookmarkObject(revision, isInitialEventsEnd));
+      return encodeEvent(protobuf, "BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
     },
   };
 }

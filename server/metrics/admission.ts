@@ -47,12 +47,14 @@ const zero = (): number => 0;
  */
 const SAMPLE_INTERVAL = 32;
 
-/** The counts for one step of one operation. */
+/** The metrics of one admission step (admit or validate) for one operation, such as CREATE. */
 interface AdmissionStepMetrics {
   runCount: number;
+  /** The durations of each plugin, for the requests that the plugin allowed. */
   plugins: readonly Histogram[];
-  /** The last measured time of each plugin. */
+  /** The last measured duration of each plugin. */
   seconds: readonly number[];
+  /** The durations of the whole step, for the requests that were allowed. */
   readonly all: Histogram;
 }
 
@@ -74,8 +76,8 @@ export class AdmissionMetrics {
   }
 
   /**
-   * Records the durations of a step's plugins. For a timed run, `timestamps` has the start time and the end time of
-   * each plugin, in milliseconds.
+   * Records the durations of a step's plugins. `timestamps` is given only for a timed run. It has the time at which the
+   * step began, followed by the time at which each plugin finished, in milliseconds.
    */
   endStep(
     step: AdmissionStep,
@@ -90,8 +92,10 @@ export class AdmissionMetrics {
         this.pluginHistogram({ name, type: step, operation, rejected: "false" }),
       );
     if (timestamps) metrics.seconds = plugins.map((_, i) => (timestamps[i + 1] - timestamps[i]) / 1000);
+
     let sum = 0;
-    for (let i = 0; i < (rejectedIndex ?? plugins.length); i++) {
+    const passedPluginCount = rejectedIndex ?? plugins.length;
+    for (let i = 0; i < passedPluginCount; i++) {
       const seconds = metrics.seconds[i] ?? 0;
       metrics.plugins[i]?.observe(seconds);
       sum += seconds;
@@ -100,11 +104,10 @@ export class AdmissionMetrics {
       metrics.all.observe(sum);
       return;
     }
+
     const labels = { type: step, operation, rejected: "true" };
     const name = plugins[rejectedIndex]?.name ?? "";
-    this.plugins
-      .get(`${name} ${step} ${operation} true`, () => ({ name, ...labels }))
-      .value.observe(metrics.seconds[rejectedIndex] ?? 0);
+    this.pluginHistogram({ name, ...labels }).observe(metrics.seconds[rejectedIndex] ?? 0);
     this.steps.get(`${step} ${operation} true`, () => labels).value.observe(sum);
   }
 
@@ -136,22 +139,30 @@ export class AdmissionMetrics {
     let code: number;
     if (hasResponded) code = outcome.verdict.allowed ? 200 : rejectionCode(outcome.verdict.result?.code);
     else code = CALL_FAILED_CODE;
+
     const labels = { name, type, operation };
     const key = `${name} ${type} ${operation}`;
-    this.webhooks.get(`${key} ${rejected}`, () => ({ ...labels, rejected: String(rejected) })).value.observe(ms / 1000);
-    this.requests.get(`${key} ${code} ${rejected}`, () => ({
+    const durations = this.webhooks.get(`${key} ${rejected}`, () => ({ ...labels, rejected: String(rejected) }));
+    durations.value.observe(ms / 1000);
+    const requestCounter = this.requests.get(`${key} ${code} ${rejected}`, () => ({
       ...labels,
       code: String(code),
       rejected: String(rejected),
-    })).value++;
-    const error = hasResponded ? "no_error" : "calling_webhook_error";
-    if (rejected)
-      this.rejections.get(`${key} ${error} ${code}`, () => ({
+    }));
+    requestCounter.value++;
+
+    if (rejected) {
+      const error = hasResponded ? "no_error" : "calling_webhook_error";
+      const rejectionCounter = this.rejections.get(`${key} ${error} ${code}`, () => ({
         ...labels,
         error_type: error,
         rejection_code: String(code),
-      })).value++;
-    else if (!hasResponded) this.failOpen.get(`${name} ${type}`, () => ({ name, type })).value++;
+      }));
+      rejectionCounter.value++;
+    } else if (!hasResponded) {
+      const failOpenCounter = this.failOpen.get(`${name} ${type}`, () => ({ name, type }));
+      failOpenCounter.value++;
+    }
   }
 
   families(): readonly MetricFamily[] {

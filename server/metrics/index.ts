@@ -15,13 +15,19 @@ import { collectStateMetrics } from "./state.js";
 
 /** Source: component-base metrics.ExponentialBuckets(0.001, 2, 15). */
 const EXPONENTIAL_BUCKETS = Array.from({ length: 15 }, (_, i) => 2 ** i / 1000);
-/** Source: endpoints/filters/metrics.go compressUsername. */
+/**
+ * The only user names that appear unchanged in metric labels. Source: endpoints/filters/metrics.go compressUsername.
+ */
 const KNOWN_USERS = new Set(["admin", "client", "kube_proxy", "kubelet", "system:serviceaccount:kube-system:default"]);
 const userLabel = (name: string): string => {
   if (KNOWN_USERS.has(name)) return name;
   return name.includes("@") ? "email_id" : "other";
 };
 
+/**
+ * Only one in this many authentications is timed, because reading the clock takes longer than authenticating. The other
+ * requests report the last measured duration.
+ */
 const SAMPLE_INTERVAL = 32;
 type AuthenticationResult = "success" | "failure";
 
@@ -45,8 +51,6 @@ export class ServerMetrics {
 
   /** Wraps an authenticator, and counts the requests that it checks. */
   instrumentAuthenticator(authenticator: Authenticator): Authenticator {
-    // Reading the clock takes longer than authentication, so time only one in SAMPLE_INTERVAL requests. The other
-    // requests report the last measured duration.
     let requestCount = 0;
     let seconds = 0;
     const record = (startTime: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
@@ -63,7 +67,9 @@ export class ServerMetrics {
     return {
       token: authenticator.token,
       request(request) {
-        const startTime = requestCount++ % SAMPLE_INTERVAL === 0 ? performance.now() : undefined;
+        const shouldMeasure = requestCount % SAMPLE_INTERVAL === 0;
+        requestCount++;
+        const startTime = shouldMeasure ? performance.now() : undefined;
         const outcome = authenticator.request(request);
         return outcome instanceof Promise
           ? outcome.then((user) => record(startTime, user))

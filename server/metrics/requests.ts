@@ -18,19 +18,25 @@ const SIZE_BUCKETS = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
 const CONNECT_SUBRESOURCES = new Set(["log", "exec", "portforward", "attach", "proxy"]);
 const APPLY = "application/apply-patch+yaml";
-/** Above this many resources, the series of resources that are no longer served are dropped, to bound cardinality. */
+/**
+ * Limits the number of time series. Once this many resources have metrics, those that are no longer served are dropped.
+ */
 const MAX_RESOURCES = 500;
 
-/** Requests with the same labels. */
+/** The metrics of all requests that have the same labels. */
 interface RequestSeries {
   readonly labels: MetricLabels;
   readonly dryRun: string;
+  /** The number of responses for each HTTP status code. */
   readonly codes: Map<number, number>;
   /** The number of requests that flow control rejected. */
   dropped: number;
+  /** The number of requests in progress. */
   open: number;
   readonly durations: Histogram;
+  /** The durations without the time spent in queues and webhooks. Undefined for dry runs. */
   readonly sliDurations: Histogram | undefined;
+  /** The response sizes. Undefined unless the verb is GET or LIST. */
   readonly sizes: Histogram | undefined;
 }
 
@@ -40,7 +46,7 @@ interface ResourceSeries {
   watchEvents: number;
 }
 
-/** Source: CanonicalVerb, CleanVerb. */
+/** Returns the `verb` label of a request. Source: CanonicalVerb, CleanVerb. */
 function canonicalVerb(
   request: FastifyRequest,
   { subresource, watch }: ResourcePath,
@@ -55,7 +61,7 @@ function canonicalVerb(
   return scope === "resource" ? "GET" : "LIST";
 }
 
-/** Source: cleanDryRun. */
+/** Returns the `dry_run` label of a request. Source: cleanDryRun. */
 function cleanDryRun(query: URLSearchParams): string {
   const values = query.getAll("dryRun");
   if (values.length === 0) return "";
@@ -80,7 +86,8 @@ export class RequestMetrics {
     if (!series) return;
     const { verb } = series.labels;
     const isLongRunning = verb === "WATCH" || verb === "CONNECT";
-    const peak = isLongRunning ? undefined : this.inFlight[verb === "GET" || verb === "LIST" ? "readOnly" : "mutating"];
+    const requestKind = verb === "GET" || verb === "LIST" ? "readOnly" : "mutating";
+    const peak = isLongRunning ? undefined : this.inFlight[requestKind];
     series.open++;
     peak?.add(1, startTime);
     const end = (): void => {
@@ -89,7 +96,8 @@ export class RequestMetrics {
       peak?.add(-1, now);
       this.record(series, request, reply, (now - startTime) / 1000);
     };
-    (getUpgradeConnection(request.raw)?.socket ?? reply.raw).once("close", end);
+    const connection = getUpgradeConnection(request.raw)?.socket ?? reply.raw;
+    connection.once("close", end);
   }
 
   /** Counts a request that flow control rejected. */
@@ -120,7 +128,7 @@ export class RequestMetrics {
     durations.observe(seconds);
     sliDurations?.observe(seconds - (flowControl?.waitedMs ?? 0) / 1000);
     const size = reply.getHeader("content-length");
-    // a streamed response has no length
+    // A streamed response has no Content-Length.
     if (size !== undefined) sizes?.observe(Number(size));
   }
 
@@ -131,17 +139,19 @@ export class RequestMetrics {
     const key = `${group}/${version}/${resource}`;
     let resourceSeries = this.resources.get(key);
     if (!resourceSeries) {
-      if (this.resources.size >= MAX_RESOURCES) {
-        for (const [name, { path }] of this.resources) {
-          const isServed = this.kinds.find(path.group, path.version, path.resource) !== undefined;
-          if (!isServed) this.resources.delete(name);
-        }
-      }
+      if (this.resources.size >= MAX_RESOURCES) this.dropUnservedResources();
       resourceSeries = { path: { group, version, resource }, series: [], watchEvents: 0 };
       this.resources.set(key, resourceSeries);
     }
     this.byKind.set(kind, resourceSeries);
     return resourceSeries;
+  }
+
+  private dropUnservedResources(): void {
+    for (const [name, { path }] of this.resources) {
+      const isServed = this.kinds.find(path.group, path.version, path.resource) !== undefined;
+      if (!isServed) this.resources.delete(name);
+    }
   }
 
   private getRequestSeries(
@@ -157,6 +167,7 @@ export class RequestMetrics {
     const scope = name || request.method === "POST" ? "resource" : collectionScope;
     const verb = canonicalVerb(request, path, scope, query);
     const dryRun = query.size === 0 ? "" : cleanDryRun(query);
+
     let match = series.find(
       (item) =>
         item.labels.verb === verb &&

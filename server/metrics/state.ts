@@ -2,7 +2,7 @@
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storagePrefix, storedKind } from "../../api/kinds/kind.js";
-import type { MetricFamily, MetricLabels, MetricSample } from "../../api/kinds/prometheus.js";
+import type { MetricFamily, MetricSample } from "../../api/kinds/prometheus.js";
 import type { Store } from "../../storage/store.js";
 import type { FlowControl } from "../flowcontrol/index.js";
 import type { PriorityLevel } from "../flowcontrol/level.js";
@@ -24,7 +24,8 @@ const counter = (name: string, help: string, samples: readonly MetricSample[]): 
 
 /** The number of objects of each kind. Source: apiserver pkg/storage/etcd3/metrics. */
 function storedObjects(kinds: KindCatalogue, store: Store): readonly MetricFamily[] {
-  const stored = [...new Set(kinds.all.filter((kind) => !kind.verbs || kind.verbs.includes("list")).map(storedKind))];
+  const listableKinds = kinds.all.filter((kind) => !kind.verbs || kind.verbs.includes("list"));
+  const stored = [...new Set(listableKinds.map(storedKind))];
   const counts = stored.map((kind) => ({ ...kind, count: store.count(storagePrefix(kind)) }));
   return [
     gauge(
@@ -56,23 +57,21 @@ const aggregatedApis = (store: Store): readonly MetricFamily[] => [
   ),
 ];
 
-/** Source: apiserver pkg/util/flowcontrol/metrics. */
+/** The metrics of API Priority and Fairness. Source: apiserver pkg/util/flowcontrol/metrics. */
 function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
   const levels = flows.all;
-  const bySchema = (
-    getCounts: (level: PriorityLevel) => ReadonlyMap<string, number>,
-    extraLabels: MetricLabels = {},
-  ): readonly MetricSample[] =>
+  const bySchema = (getCounts: (level: PriorityLevel) => ReadonlyMap<string, number>): readonly MetricSample[] =>
     levels.flatMap((level) =>
       [...getCounts(level)].map(([schema, value]) => ({
-        labels: { priority_level: level.name, flow_schema: schema, ...extraLabels },
+        labels: { priority_level: level.name, flow_schema: schema },
         value,
       })),
     );
   const waiting = levels.flatMap(({ queues }) => queues.flatMap((queue) => queue.waiting));
-  const isRead = (verb = ""): boolean => ["get", "list", "watch"].includes(verb);
-  /** Counts the queued reads or writes. The second element of `details()` is the request's verb. */
-  const inQueue = (reads: boolean): number => waiting.filter(({ flow }) => isRead(flow.details()[1]) === reads).length;
+  const waitingReads = waiting.filter(({ flow }) => {
+    const [_user, verb] = flow.details();
+    return ["get", "list", "watch"].includes(verb);
+  });
   const seatBoundSamples = (by: keyof SeatBounds): readonly MetricSample[] =>
     flows.bounds.map((level) => ({ labels: { priority_level: level.name }, value: level.bounds[by] }));
   const name = (end: string): string => `apiserver_flowcontrol_${end}`;
@@ -123,8 +122,8 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
       "apiserver_current_inqueue_requests",
       "[ALPHA] Maximal number of queued requests in this apiserver per request kind in last second.",
       [
-        { labels: { request_kind: "readOnly" }, value: inQueue(true) },
-        { labels: { request_kind: "mutating" }, value: inQueue(false) },
+        { labels: { request_kind: "readOnly" }, value: waitingReads.length },
+        { labels: { request_kind: "mutating" }, value: waiting.length - waitingReads.length },
       ],
     ),
   ];

@@ -10,7 +10,7 @@ import type { DecisionServices, RequestContext, Services } from "./types.js";
 /** The storage action for one key. `object` is the response if nothing is stored. */
 export type CommitDecision =
   | { readonly action: "put"; readonly object: ApiObject }
-  /** `response` is returned to the client instead of the deleted object. */
+  /** If `response` is set, it is returned to the client instead of the deleted object. */
   | { readonly action: "delete"; readonly object: ApiObject; readonly response?: ApiObject }
   | { readonly action: "none"; readonly object: ApiObject };
 
@@ -44,8 +44,9 @@ function toWriteDecision(
     unchanged && (kind.schema.builtIn || action === "delete")
       ? decodeEntry(entry, storedKind(kind))
       : toStorageVersion(kind, object, services);
-  // Source: etcd3 store.GuaranteedUpdate: a write that would store the same bytes is skipped
+  // Skip a write that would store the same bytes. Source: etcd3 store.GuaranteedUpdate.
   if (unchanged && action === "put" && isStored(entry, kind, stored)) return { action: "none" };
+
   const { schema } = storedKind(kind);
   if (action === "delete")
     return {
@@ -53,6 +54,7 @@ function toWriteDecision(
       encode: (revision) =>
         unchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAt(stored, revision, schema),
     };
+
   const encode = (revision: number): EncodedValue =>
     encodeWithinLimit(storedKind(kind), key, stored, revision, entry?.revision ?? 0);
   return {
@@ -82,8 +84,8 @@ export function commitInTransaction(
 }
 
 /**
- * Calls `decide` with a key's latest state and stores the result, unless this is a dry run. The key may change between
- * retries.
+ * Calls `decide` with a key's latest state and stores the result, unless this is a dry run. If the key can differ
+ * between retries, pass a function that returns the current key.
  */
 export async function commit<T extends ApiObject>(
   services: Services,
@@ -98,21 +100,24 @@ export async function commit<T extends ApiObject>(
     const current = entry && decodeEntry(entry, kind);
     decision = decide(current, attempt);
     if (ctx.dryRun) {
-      if (decision.action === "put" && !kind.schema.builtIn && kind.storedAs)
+      const isStoredInOtherVersion = !kind.schema.builtIn && kind.storedAs !== undefined;
+      if (decision.action === "put" && isStoredInOtherVersion)
         decision = { action: "put", object: readBack(attempt, kind, decision.object) };
       return { action: "none" };
     }
+
     if (!entry && decision.action === "put") services.checkCapacity?.(currentKey());
-    if (decision.action !== "none")
-      getResourceHook(services, kind)?.writeRelated?.(
-        current,
-        decision.action === "put" ? decision.object : undefined,
-        attempt,
-      );
+    if (decision.action !== "none") {
+      const next = decision.action === "put" ? decision.object : undefined;
+      getResourceHook(services, kind)?.writeRelated?.(current, next, attempt);
+    }
     return toWriteDecision(attempt, kind, currentKey(), decision, { entry, current });
   };
-  // built-in components write at low priority, because they can queue thousands of writes ahead of clients
-  const outcome = await write(services, currentKey, decideEntry, ctx.trusted === true && ctx.starting !== true);
+
+  // Built-in components write at low priority. Otherwise, clients could wait behind thousands of their writes.
+  const isLowPriority = ctx.trusted === true && ctx.starting !== true;
+  const outcome = await write(services, currentKey, decideEntry, isLowPriority);
+
   const { action, object } = decision as CommitDecision;
   const response = decision?.action === "delete" ? decision.response : undefined;
   const entry = ctx.dryRun && action !== "none" ? undefined : outcome.entry;

@@ -11,16 +11,22 @@ import type { DecisionServices, ExternalCall, Services } from "./types.js";
 const MAX_ATTEMPTS = 100;
 
 /**
- * Thrown to abort a read or write attempt. The attempt is retried when `until` resolves, and the request fails if it
- * rejects. The code that throws this must cache the awaited result for the retry, as custom object conversion does.
- * Admission plugins use `DecisionServices.callExternal` instead. This is not an Error, because capturing a stack trace
- * is expensive.
+ * Thrown to abort a read or write that must wait for something asynchronous. The attempt is retried when the promise
+ * from `until` resolves. If that promise rejects, the request fails.
+ *
+ * The code that throws must cache the awaited result for the retry, as the conversion of custom objects does. Admission
+ * plugins call `DecisionServices.callExternal` instead, which does the caching for them.
+ *
+ * The class does not extend Error, because capturing a stack trace is expensive.
  */
 export class PendingDecision {
   constructor(readonly until: () => Promise<unknown>) {}
 }
 
-/** Retries a read or write until it no longer throws `PendingDecision`. For `waitExternal`, see `Services`. */
+/**
+ * Retries a read or write until it no longer throws `PendingDecision`. If `waitExternal` is given, each wait runs
+ * through it, so that flow control can limit the number of waiting requests.
+ */
 export async function retryWhilePending<T>(
   run: () => T | Promise<T>,
   waitExternal?: Services["waitExternal"],
@@ -37,7 +43,7 @@ export async function retryWhilePending<T>(
   }
 }
 
-/** Evaluates and stores a write, retrying after external calls. `canWait` gives it low priority. */
+/** Evaluates and stores a write, retrying after external calls. */
 export function write(
   services: Services,
   key: () => string,
@@ -54,14 +60,11 @@ export function write(
 /** Evaluates a write against the latest state without storing it. */
 export async function decideWithoutWrite<T>(services: Services, decide: (services: DecisionServices) => T): Promise<T> {
   let result: T | undefined;
-  await write(
-    services,
-    () => "",
-    (_, attempt) => {
-      result = decide(attempt);
-      return { action: "none" };
-    },
-  );
+  const noKey = (): string => "";
+  await write(services, noKey, (_, attempt) => {
+    result = decide(attempt);
+    return { action: "none" };
+  });
   return result as T;
 }
 
@@ -78,6 +81,7 @@ class WriteAttempts implements DecisionServices {
   readonly resources: Services["resources"];
   readonly authenticateToken: Services["authenticateToken"];
   readonly #services: Services;
+  /** The results of finished external calls, keyed by each call's `text`. */
   #results: Map<string, ExternalResult> | undefined;
   readonly #uids: string[] = [];
   readonly #randoms: number[] = [];
@@ -104,6 +108,7 @@ class WriteAttempts implements DecisionServices {
     return this;
   }
 
+  /** The authorizer, bound to the current attempt's view of the store if it supports that. */
   get authorizer(): Services["authorizer"] {
     const { authorizer } = this.#services;
     return authorizer.on?.(this.store) ?? authorizer;
@@ -124,6 +129,7 @@ class WriteAttempts implements DecisionServices {
     return this.#randoms[this.#nextRandom++];
   }
 
+  /** Returns the cached results of the calls. If any is missing, aborts the attempt so that those calls can be made. */
   callExternal<T>(calls: readonly ExternalCall<T>[]): T[] {
     this.#results ??= new Map();
     const results = this.#results;

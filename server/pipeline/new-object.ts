@@ -31,7 +31,7 @@ export function initializeNewObject(
   setTypeMeta(object, kind);
   noteIgnoredStatus(ctx, target, object);
   kind.defaults?.(object, services.kinds.release, services.now());
-  dedupOwnerReferences(object, ctx, false);
+  dedupOwnerReferences(object, ctx, /* afterAdmission */ false);
   return trackUpdate(services, ctx, { kind, subresource: "" }, undefined, object);
 }
 
@@ -51,7 +51,7 @@ export function mutateNewObject(
   attributes: NewObjectAttributes,
 ): boolean {
   const isMutated = services.admission.admit(attributes, ctx, services);
-  dedupOwnerReferences(attributes.object, ctx, true);
+  dedupOwnerReferences(attributes.object, ctx, /* afterAdmission */ true);
   return isMutated;
 }
 
@@ -69,12 +69,14 @@ export function prepareNewObject(
   const { kind } = target;
   const hook = getResourceHook(services, kind);
   hook?.authorizeCreate?.(object, target, ctx, services);
+
   ensureNamespace(object, kind, target.namespace);
   const meta = object.metadata;
   meta.creationTimestamp = timestamp(services.now());
   meta.uid = services.uid();
   if (name && !meta.name && (meta.generateName || kind.namelessGetsUid)) meta.name = name;
   hook?.beginCreate?.(object, ctx, services);
+
   const { name: user, uid, groups, extra } = ctx.user;
   const { release } = services.kinds;
   dropDisabledFields(release, kind, object);
@@ -87,19 +89,18 @@ export function prepareNewObject(
     user,
     warn: ctx.trusted ? undefined : (text) => ctx.warn(text),
   });
-  const errors = adjustErrors(
-    release,
-    kind,
-    validateCreate(kind, object, release, hook?.validate?.(object, undefined, target, ctx, services)),
-    object,
-  );
+
+  const hookErrors = hook?.validate?.(object, undefined, target, ctx, services);
+  const errors = adjustErrors(release, kind, validateCreate(kind, object, release, hookErrors), object);
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
+
   // Skip computing warnings for the cluster's own components, which never read them.
-  if (!ctx.trusted)
-    for (const warning of adjustWarnings(release, kind.warnings?.(object, undefined, release) ?? [])) ctx.warn(warning);
+  if (ctx.trusted) return;
+  const warnings = kind.warnings?.(object, undefined, release) ?? [];
+  for (const warning of adjustWarnings(release, warnings)) ctx.warn(warning);
 }
 
-/** Runs validating admission on the final object. `isMutated` is the result of `mutateNewObject`. */
+/** Runs validating admission on the final object. `isMutated` says whether mutating admission changed the object. */
 export function validateNewObject(
   services: DecisionServices,
   ctx: RequestContext,
@@ -116,6 +117,7 @@ export function validateNewObject(
   return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
 }
 
+/** Applies the defaults that upstream adds when it reads a new object back from storage. */
 function readBackObject(kind: Kind, object: ApiObject): ApiObject {
   kind.readBack?.(object);
   return canonicalize(kind, object);

@@ -18,8 +18,8 @@ const MAX_GRPC_MESSAGE_BYTES = 2 * 1024 * 1024;
 const MEASURE_THRESHOLD = 1024 * 1024;
 
 /**
- * An object above this size is first measured without its managedFields. It is usually too large even then, which saves
- * the slow measurement of the full object.
+ * An object above this size is first measured without its managedFields. Usually that is enough to reject the object,
+ * and the slower measurement of the whole object can be skipped.
  */
 const FAR_TOO_LARGE = 2 * MAX_ETCD_REQUEST_BYTES;
 
@@ -45,8 +45,10 @@ const fieldBytes = (content: number): number => 1 + varintBytes(content) + conte
  */
 function transactionBytes(key: string, valueBytes: number, revision: number): number {
   const keyField = fieldBytes(Buffer.byteLength(key));
-  // The Compare message: its target (2 bytes), the key, and the revision with its tag.
-  const compare = fieldBytes(2 + keyField + 1 + varintBytes(revision));
+  const compareTargetField = 2;
+  const revisionField = 1 + varintBytes(revision);
+  const compare = fieldBytes(compareTargetField + keyField + revisionField);
+  // An operation has two length prefixes, because it is wrapped in a RequestOp message.
   const put = fieldBytes(fieldBytes(keyField + fieldBytes(valueBytes)));
   // The transaction for an update also has a failure branch, which reads the key. The one for a create has none.
   const readOnFailure = revision > 0 ? fieldBytes(fieldBytes(keyField)) : 0;
@@ -69,10 +71,11 @@ function findSizeError(
 ): ApiError | undefined {
   if (jsonBytes < MEASURE_THRESHOLD) return undefined;
   const stored = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
-  // Go's JSON ends with a newline
+  // Upstream stores some kinds as JSON and the others as protobuf. Its JSON ends with a newline, which adds one byte.
   const bytes = kind.storedJson
     ? Buffer.byteLength(goJson(kind.storedJson(stored))) + 1
     : (measure?.(stored, kind.schema) ?? jsonBytes);
+
   const messageBytes = transactionBytes(key, bytes, previousRevision);
   if (messageBytes > MAX_GRPC_MESSAGE_BYTES)
     return bareError(
@@ -93,9 +96,10 @@ export function encodeWithinLimit(
   previousRevision: number,
 ): EncodedValue {
   const full = encodeAt(object, revision, kind.schema);
-  // Each character takes at most three bytes in UTF-8, so a text this short is below the threshold without counting its
-  // bytes.
+  // `full.bytes` may be a string, in which each character takes at most three bytes of UTF-8. If even that worst case
+  // is below the threshold, there is no need to count the bytes.
   if (full.bytes.length * 3 < MEASURE_THRESHOLD) return full;
+
   const size = Buffer.byteLength(full.bytes);
   const withoutManagedFields = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   if (size > FAR_TOO_LARGE) {
@@ -104,6 +108,7 @@ export function encodeWithinLimit(
   }
   const fits = findSizeError(kind, key, object, size, previousRevision) === undefined;
   if (fits) return full;
+
   const encoded = encodeAt(withoutManagedFields, revision, kind.schema);
   const error = findSizeError(kind, key, withoutManagedFields, Buffer.byteLength(encoded.bytes), previousRevision);
   if (error) throw error;

@@ -34,16 +34,22 @@ export function hasSubresource(kind: Kind, name: string): boolean {
   return getSubresourceView(kind, name) !== undefined || (kind.connect ?? []).some((item) => item.name === name);
 }
 
+const NON_SPEC_FIELDS = new Set(["apiVersion", "kind", "metadata", "status"]);
+
+/** Returns the top-level fields of either object, other than the type, metadata and status. */
+function specFieldNames(object: Unstructured, old: Unstructured): string[] {
+  const names = new Set([...Object.keys(object), ...Object.keys(old)]);
+  return [...names].filter((name) => !NON_SPEC_FIELDS.has(name));
+}
+
 const defaultStatusStrategy: ViewSubresource<Unstructured> = {
   name: "status",
   verbs: VIEW_VERBS,
   prepareForUpdate(object, old) {
-    for (const key of new Set([...Object.keys(object), ...Object.keys(old)]))
-      if (!NON_SPEC_FIELDS.has(key)) object[key] = old[key];
+    for (const name of specFieldNames(object, old)) object[name] = old[name];
   },
   validateUpdate: () => [],
 };
-const NON_SPEC_FIELDS = new Set(["apiVersion", "kind", "metadata", "status"]);
 
 const STATUS = [["status"]];
 const SPEC = [["spec"]];
@@ -81,6 +87,7 @@ export function prepareForUpdate(
   else if (kind.prepareForUpdate) kind.prepareForUpdate(object, old, ctx);
   else if (kind.status) object.status = old.status;
   shareUnchanged(object, old);
+
   if (view?.name === "status" || kind.generation === undefined || kind.generation === "none") return;
   const specChanged =
     kind.generation === "spec" ? !sameOutsideMetadataAndStatus(kind, object, old) : kind.generation(object, old);
@@ -88,23 +95,23 @@ export function prepareForUpdate(
 }
 
 /**
- * Reuses the unchanged parts of the stored object, so that later steps can compare by identity. They must not be
- * modified afterwards.
+ * Replaces each unchanged top-level field of `object` with the stored object's value, so that later steps can compare
+ * by identity. The shared values must not be modified afterwards.
  */
 function shareUnchanged(object: Unstructured, old: Unstructured): void {
-  for (const name in old)
-    if (name !== "metadata" && object[name] !== old[name] && sameJson(object[name], old[name]))
-      object[name] = old[name];
+  for (const name in old) {
+    if (name === "metadata" || object[name] === old[name]) continue;
+    if (sameJson(object[name], old[name])) object[name] = old[name];
+  }
 }
 
 function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Unstructured): boolean {
-  const names = [...new Set([...Object.keys(object), ...Object.keys(old)])].filter(
-    (name) => !NON_SPEC_FIELDS.has(name),
-  );
+  const names = specFieldNames(object, old);
   if (names.every((name) => sameJson(object[name], old[name]))) return true;
-  // If the objects differ only in empty values, the schema must decide, because storage drops empty lists and maps but
-  // keeps empty structs.
   if (!names.every((name) => equalIgnoringEmpty(object[name], old[name]))) return false;
+
+  // The objects differ only in empty values. Storage drops empty lists and maps but keeps empty structs, so compare the
+  // object in the form in which it would be stored.
   const stored: Unstructured = canonicalize(kind, object);
   return names.every((name) => sameJson(stored[name], old[name]));
 }
@@ -131,6 +138,7 @@ function collectCreateErrors(
     const errors = [...hookErrors, ...(kind.validate?.(object, release) ?? [])];
     return errors.length ? errors : validateObjectMeta(object.metadata, kind.namespaced, nameIsPathSegment, "metadata");
   }
+
   const { validateName } = kind;
   const nameRule: NameRule = validateName ? (text, prefix) => validateName(text, prefix, object) : nameIsDNSSubdomain;
   const validateMetadata = kind.metadataRules === "plain" ? validateObjectMeta : validateKubeObjectMeta;
@@ -161,8 +169,6 @@ function collectUpdateErrors(
   const errors = [...validateCommonFields(object.metadata, old.metadata, kind.namespaced), ...hookErrors];
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   if (view) return [...errors, ...view.validateUpdate(object, old, release)];
-  return [
-    ...errors,
-    ...(kind.validateUpdate ? kind.validateUpdate(object, old, release) : (kind.validate?.(object, release) ?? [])),
-  ];
+  if (kind.validateUpdate) return [...errors, ...kind.validateUpdate(object, old, release)];
+  return [...errors, ...(kind.validate?.(object, release) ?? [])];
 }

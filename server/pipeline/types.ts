@@ -97,7 +97,8 @@ export interface DecisionServices extends ReadServices {
 /** A call to a webhook or another server. */
 export interface ExternalCall<T = unknown> {
   /**
-   * The cache key. It covers everything that the result depends on, because the state may change while a write waits.
+   * The key under which the result is cached. It must include every input of the call, because the cluster's state may
+   * change before the write is retried.
    */
   readonly text: string;
   /**
@@ -118,13 +119,15 @@ export interface RequestDeadline {
 export interface RequestContext {
   readonly user: UserInfo;
   readonly userAgent: string;
-  /** The parameter `fieldManager`, "" when the client named none (then the user agent is used). */
+  /** The `fieldManager` query parameter. If it is "", the manager's name is derived from the user agent. */
   readonly fieldManager: string;
   readonly dryRun: boolean;
   readonly fieldValidation: FieldValidation;
   /** The request's verb for authorizers; absent if authorization is skipped. */
   readonly verb?: string;
-  /** Whether the process itself makes the request: it has all permissions, like upstream's loopback client. */
+  /**
+   * Whether the request comes from mockube itself. Such requests have all permissions, like upstream's loopback client.
+   */
   readonly trusted?: boolean;
   /** Adds a `Warning: 299 - "…"` header; duplicates are dropped. */
   warn(text: string): void;
@@ -136,7 +139,7 @@ export interface RequestContext {
   readonly starting?: true;
   /**
    * Adds an annotation to the request's audit event. A repeated key replaces the value, because a write may be retried.
-   * `level` is the lowest audit level that includes it; default: Metadata.
+   * `level` is the lowest audit level at which the annotation is recorded. The default is Metadata.
    */
   annotate?(key: string, value: string, level?: "Request"): void;
 }
@@ -151,14 +154,15 @@ export interface RequestTarget<T extends ApiObject = ApiObject> {
   readonly subresource: string;
 }
 
-/**
- * A verb's response. If the object comes straight from storage, its bytes (without kind and apiVersion) can be sent
- * without parsing.
- */
+/** The response to an API request. */
 export interface VerbResponse<T extends ApiObject = ApiObject> {
   readonly code: 200 | 201 | 202;
   readonly apiVersion: string;
   readonly kind: string;
   readonly object: T;
+  /**
+   * Set if the object comes straight from storage. The entry's bytes, which omit kind and apiVersion, can then be sent
+   * without parsing.
+   */
   readonly entry?: KeyValue;
 }

@@ -67,13 +67,17 @@ export function readRequestHeaders({
 }: IncomingMessage): ProxyHeaders {
   const headers = parseRawHeaders(rawHeaders);
   for (const name of headers.keys()) if (AUTH_HEADERS.test(name)) headers.delete(name);
-  // use the parsed header, from which authentication has removed any bearer token
+  // A WebSocket client can send its bearer token as a subprotocol. Forward the parsed header instead of the raw one,
+  // because authentication has removed the token from it.
   if (protocols) headers.set("Sec-Websocket-Protocol", [protocols]);
+
   const peer = socket.remoteAddress;
-  if (peer)
-    headers.set("X-Forwarded-For", [
-      [...(headers.get("X-Forwarded-For") ?? []), peer.replace(/^::ffff:(?=\d+\.)/, "")].join(", "),
-    ]);
+  if (peer) {
+    // Write an IPv4-mapped address, such as `::ffff:10.0.0.1`, as plain IPv4.
+    const peerAddress = peer.replace(/^::ffff:(?=\d+\.)/, "");
+    const earlierHops = headers.get("X-Forwarded-For") ?? [];
+    headers.set("X-Forwarded-For", [[...earlierHops, peerAddress].join(", ")]);
+  }
   return headers;
 }
 

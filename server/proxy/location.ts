@@ -34,7 +34,7 @@ export interface ProxyLocation {
   readonly port: string;
 }
 
-/** Finds the target of a request in the cluster. Throws ApiErrors. */
+/** Finds the address of a proxy target, or throws an ApiError. `id` is the target as written in the URL. */
 type Locate = (services: Services, namespace: string, target: SchemeNamePort, id: string) => ProxyLocation;
 
 export const serviceUnavailable = (message: string): ApiError => customError(503, "ServiceUnavailable", message);
@@ -57,10 +57,9 @@ const locatePod: Locate = (services, namespace, { scheme, name, port }) => {
 function isValidPodEndpoint(services: Services, namespace: string, { ip, targetRef }: EndpointAddress): boolean {
   if (targetRef?.namespace !== namespace || !targetRef.name) return false;
   const entry = services.store.get(`/registry/pods/${namespace}/${targetRef.name}`);
-  return (
-    entry !== undefined &&
-    (getObject<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((podIP) => podIP.ip === ip)
-  );
+  if (entry === undefined) return false;
+  const pod = getObject<Pod>(services, POD, namespace, targetRef.name);
+  return (pod.status?.podIPs ?? []).some((podIP) => podIP.ip === ip);
 }
 
 /** Rotates a list by a random offset. */
@@ -82,26 +81,33 @@ const listSliceSubsets = ({ store }: Services, namespace: string, service: strin
       ports: ports?.flatMap(({ name, port }) => (port === undefined ? [] : [{ name, port }])),
     }));
 
-const locateService: Locate = (services, namespace, { scheme, name, port }, id) => {
-  let portName = port;
-  if (/^[+-]?\d+$/.test(port)) {
-    const matchedPort = getObject<Service>(services, SERVICE, namespace, name).spec?.ports?.find(
-      (servicePort) => servicePort.port === Number(port),
-    );
-    if (!matchedPort) throw serviceUnavailable(`no service port ${Number(port)} found for service ${quote(name)}`);
-    portName = matchedPort.name ?? "";
-  }
+/** Returns the name of a Service's port. `port` is either that name or the port's number. */
+function resolveServicePortName(services: Services, namespace: string, { name, port }: SchemeNamePort): string {
+  const isNumber = /^[+-]?\d+$/.test(port);
+  if (!isNumber) return port;
+  const service = getObject<Service>(services, SERVICE, namespace, name);
+  const matchedPort = service.spec?.ports?.find((servicePort) => servicePort.port === Number(port));
+  if (!matchedPort) throw serviceUnavailable(`no service port ${Number(port)} found for service ${quote(name)}`);
+  return matchedPort.name ?? "";
+}
+
+const locateService: Locate = (services, namespace, target, id) => {
+  const { scheme, name } = target;
+  const portName = resolveServicePortName(services, namespace, target);
   const usesSlices = services.kinds.release.features.ServiceProxyUsesEndpointSlices;
   const subsets = usesSlices
     ? listSliceSubsets(services, namespace, name)
     : getObject<Endpoints>(services, ENDPOINTS, namespace, name).subsets;
   if (!subsets?.length) throw serviceUnavailable(`no endpoints available for service ${quote(name)}`);
+
   const random = (): number => services.random();
   for (const { addresses = [], ports = [] } of rotateRandomly(subsets, random)) {
-    const target = ports.find((endpointPort) => (endpointPort.name ?? "") === portName);
-    const endpoint =
-      target && rotateRandomly(addresses, random).find((address) => isValidPodEndpoint(services, namespace, address));
-    if (endpoint) return { isSecure: scheme === "https", address: endpoint.ip, port: String(target.port) };
+    const matchedPort = ports.find((endpointPort) => (endpointPort.name ?? "") === portName);
+    if (!matchedPort) continue;
+    const endpoint = rotateRandomly(addresses, random).find((address) =>
+      isValidPodEndpoint(services, namespace, address),
+    );
+    if (endpoint) return { isSecure: scheme === "https", address: endpoint.ip, port: String(matchedPort.port) };
   }
   throw serviceUnavailable(`no endpoints available for service ${quote(usesSlices ? name : id)}`);
 };
@@ -130,6 +136,9 @@ export function resolveProxyLocation(
   id: string,
 ): ProxyLocation {
   const target = splitSchemeNamePort(id);
-  if (!target) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
+  if (!target) {
+    const singular = resource.slice(0, -"s".length);
+    throw badRequest(`invalid ${singular} request ${quote(id)}`);
+  }
   return LOCATORS[resource](services, namespace, target, id);
 }

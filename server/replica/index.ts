@@ -52,11 +52,14 @@ export class ReplicaPool implements PipelineReplicas {
       { method, url, headers, body: body as Buffer | undefined, user, audit: audit?.level },
       query,
     );
+
+    // Replay the audit calls that the replica recorded.
     for (const message of response.auditMessages) {
       if (message.type === "annotate") audit?.annotate(...message.args);
       else if (message.type === "logRequestObject") audit?.logRequestObject(message.metadata, () => message.text);
       else audit?.logResponseObject(message.status, () => message.text ?? "");
     }
+
     reply.code(response.code);
     for (const [name, value] of Object.entries(response.headers)) if (value !== undefined) reply.header(name, value);
     const { buffer, byteOffset, byteLength } = response.body;
@@ -88,8 +91,11 @@ export class ReplicaPool implements PipelineReplicas {
       audit: annotate && "Metadata",
     };
     const { code, body: text, auditMessages } = await this.#send(request, new URLSearchParams());
-    for (const message of auditMessages)
+
+    for (const message of auditMessages) {
       if (message.type === "annotate") annotate?.(...(message.args as Parameters<typeof annotate>));
+    }
+
     const response = JSON.parse(Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString("utf8"));
     if (code >= 400) throw new ApiError(response);
     return response;
@@ -122,6 +128,7 @@ export class ReplicaPool implements PipelineReplicas {
     }
   }
 
+  /** Takes a free thread or starts a new one. If all threads are busy, waits for one. */
   #acquire(): ReplicaThread | Promise<ReplicaThread> {
     for (let free = this.#free.pop(); free; free = this.#free.pop()) {
       clearTimeout(this.#idle.get(free));
@@ -144,11 +151,12 @@ export class ReplicaPool implements PipelineReplicas {
     if (nextWaiter) nextWaiter(thread.hasEnded ? this.#spawn() : thread);
     else if (!thread.hasEnded) {
       this.#free.push(thread);
-      this.#idle.set(thread, setTimeout(() => void this.#end(thread), IDLE_MS).unref());
+      const idleTimer = setTimeout(() => void this.#endIdleThread(thread), IDLE_MS).unref();
+      this.#idle.set(thread, idleTimer);
     }
   }
 
-  async #end(thread: ReplicaThread): Promise<void> {
+  async #endIdleThread(thread: ReplicaThread): Promise<void> {
     this.#free.splice(this.#free.indexOf(thread), 1);
     this.#threads.delete(thread);
     this.#idle.delete(thread);

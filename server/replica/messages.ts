@@ -32,10 +32,11 @@ export interface ReplicaSettings {
 
 /** The initial data of the thread. */
 export interface ReplicaSetup {
+  /** The port for all asynchronous messages. */
   readonly port: MessagePort;
   /** The port for the results of blocking calls. */
   readonly now: MessagePort;
-  /** A shared flag that is set when a result is waiting on `now`. */
+  /** A flag in shared memory. The main thread sets it after posting the result of a blocking call. */
   readonly signal: Int32Array;
   readonly settings: ReplicaSettings;
 }
@@ -44,6 +45,7 @@ export interface ReplicaSetup {
 export interface SerializedEntry {
   readonly key: string;
   readonly revision: number;
+  /** The revision at which the key was created. */
   readonly created: number;
   readonly text: string;
 }
@@ -60,6 +62,7 @@ export interface ReplicaChange {
   readonly text: string;
   /** The offset and length of the temporary resourceVersion in `text`, which is replaced at commit. */
   readonly placeholder: readonly [at: number, length: number];
+  /** A hint to the store that the object is rarely read. */
   readonly seldomRead?: boolean;
 }
 
@@ -68,7 +71,7 @@ export interface ReplicaWrite {
   /** The keys that were read, with their revisions (0 for a missing key). */
   readonly keys: readonly (readonly [key: string, revision: number])[];
   /** The prefixes that were listed, with their fingerprints. */
-  readonly prefixes: readonly (readonly [prefix: string, mark: string])[];
+  readonly prefixes: readonly (readonly [prefix: string, fingerprint: string])[];
   /** The last change is the main write. The earlier ones commit atomically with it. */
   readonly changes: readonly [...ReplicaChange[], ReplicaChange];
 }
@@ -80,6 +83,7 @@ export interface ReplicaOrigin {
   get(key: string, cachedRevision?: number): SerializedEntry | "known" | undefined;
   /** Lists entries. Returns "known" if the list's fingerprint equals `cachedFingerprint`. */
   list(prefix: string, cachedFingerprint?: string): readonly SerializedEntry[] | "known";
+  /** Lists entries with options such as a limit. Unlike those of `list`, the results are not cached. */
   page(
     prefix: string,
     options: StoreListOptions,
@@ -96,8 +100,11 @@ export interface ReplicaOrigin {
   now(): number;
   uid(): string;
   random(): number;
+  /** Calls a webhook. */
   post: WebhookClient["post"];
+  /** Authenticates a bearer token. */
   token(token: string, audiences: readonly string[]): TokenAuthResult | Promise<TokenAuthResult>;
+  /** Issues a service account token. */
   grant: TokenIssuer["grant"];
   /** Records the metrics of an admission step. */
   admitted: AdmissionMetrics["endStep"];
@@ -122,6 +129,7 @@ export interface ReplicaResult {
 }
 
 export interface WatchMessage {
+  /** The ID of the watch. */
   readonly watch: number;
   readonly events: readonly SerializedEvent[];
 }
@@ -162,13 +170,16 @@ export interface ReplicaResponse {
 
 /** An error serialized for transfer between threads. */
 interface ReplicaError {
-  /** The index of its class in `ERROR_CLASSES`. */
+  /** The index of the error's class in `ERROR_CLASSES`. */
   readonly classIndex: number;
   readonly message: string;
   readonly stack?: string;
   readonly fields: object;
 }
 
+/**
+ * The error classes that survive the transfer. The first match is used, so subclasses must precede their base class.
+ */
 const ERROR_CLASSES = [
   StorageError,
   CompactedError,
@@ -183,7 +194,8 @@ const ERROR_CLASSES = [
 ];
 
 export function serializeError(error: unknown): ReplicaError {
-  if (!(error instanceof Error)) return { classIndex: ERROR_CLASSES.length - 1, message: String(error), fields: {} };
+  if (!(error instanceof Error))
+    return { classIndex: ERROR_CLASSES.indexOf(Error), message: String(error), fields: {} };
   const { message, stack, cause: _, ...fields } = error;
   return { classIndex: ERROR_CLASSES.findIndex((errorClass) => error instanceof errorClass), message, stack, fields };
 }

@@ -1,6 +1,6 @@
 /** Implements the main server's side of the calls from a replica thread. */
 import { storagePrefix } from "../../api/kinds/kind.js";
-import type { Draft, KeyValue, Store, StoreEvent, Watcher, WriteDecision } from "../../storage/store.js";
+import type { Draft, KeyValue, StoreEvent, Watcher, WriteDecision } from "../../storage/store.js";
 import type { TokenIssuer } from "../auth/serviceaccounts/index.js";
 import type { AdmissionMetrics } from "../metrics/admission.js";
 import { fromReplicaText } from "../pipeline/objects.js";
@@ -35,8 +35,8 @@ const serializeEvent = ({ type, entry }: StoreEvent): SerializedEvent => ({ type
 const CHANGED = Symbol("changed");
 
 /**
- * Creates the handlers for one replica's calls. `onWatchMessage` gets the events that the thread watches. `stop` ends
- * its watches.
+ * Creates the handlers for one replica's calls. `onWatchMessage` receives the events of the replica's watches. The
+ * returned `stop` method ends those watches.
  */
 export function createOrigin(
   { services, webhooks, tokens, admission }: OriginOptions,
@@ -48,13 +48,13 @@ export function createOrigin(
     revisions: () => ({ revision: store.revision, compacted: store.compacted }),
     get(key, cachedRevision) {
       const entry = store.get(key);
-      return entry && (entry.revision === cachedRevision ? "known" : serializeEntry(entry));
+      if (!entry) return undefined;
+      return entry.revision === cachedRevision ? "known" : serializeEntry(entry);
     },
     list(prefix, cachedFingerprint) {
       const { entries } = store.list(prefix);
-      return cachedFingerprint !== undefined && listFingerprint(entries) === cachedFingerprint
-        ? "known"
-        : entries.map(serializeEntry);
+      const isUnchanged = cachedFingerprint !== undefined && listFingerprint(entries) === cachedFingerprint;
+      return isUnchanged ? "known" : entries.map(serializeEntry);
     },
     page(prefix, options) {
       const page = store.list(prefix, options);
@@ -112,9 +112,11 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
     });
     return { action: change.type, encode };
   };
+
+  // The last change is the main write. The earlier ones are committed atomically with it.
   const primary = changes[changes.length - 1];
   try {
-    const { revision } = await write(store, primary.key, (draft) => {
+    const { revision } = await store.write(primary.key, (_, draft) => {
       if (hasChanged(draft, proposal)) throw CHANGED;
       if (primary.type === "put" && !draft.get(primary.key)) checkCapacity?.(primary.key);
       for (const change of changes.slice(0, -1)) draft.alsoWrite(change.key, () => toWriteDecision(change));
@@ -126,9 +128,6 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
     throw error;
   }
 }
-
-const write = (store: Store, key: string, decide: (draft: Draft) => WriteDecision) =>
-  store.write(key, (_, draft) => decide(draft));
 
 const hasChanged = (draft: Draft, { keys, prefixes }: ReplicaWrite): boolean =>
   keys.some(([key, revision]) => (draft.get(key)?.revision ?? 0) !== revision) ||

@@ -19,7 +19,7 @@ export function createReplicaServer(
   { tokens, ...settings }: ReplicaSettings,
 ): ReplicaServer {
   const store = new RemoteStore(channel);
-  // a replica needs no timers, because the main server does all background work
+  // A replica needs no timers, because the main server does all background work.
   const clock = { now: () => channel.callSync("now"), setTimeout: () => undefined, clearTimeout: () => {} };
   const server = createApiServer({
     ...settings,
@@ -32,11 +32,12 @@ export function createReplicaServer(
     webhookClient: { post: (...args) => channel.call("post", ...args), close() {} },
     admissionMetrics: {
       beginStep: () => true,
-      endStep: (step, operation, plugins, refused, times) =>
-        channel.notify("admitted", step, operation, namesOf(plugins), refused, times),
+      endStep: (step, operation, plugins, rejectedIndex, timestamps) =>
+        channel.notify("admitted", step, operation, namesOf(plugins), rejectedIndex, timestamps),
       webhook: ({ name, isOptional }, ...rest) => channel.notify("asked", { name, isOptional }, ...rest),
     },
   });
+
   const { services, authenticator, aggregator } = server;
   const context = createServerContext({ services, clock, authenticator, aggregator, nonResource });
   const contexts = new WeakMap<IncomingMessage, ServerContext>();
@@ -54,17 +55,20 @@ export function createReplicaServer(
         authenticator: preauthenticated,
         audit: audit && { isEmpty: false, record: () => createAuditRecorder(auditMessages, audit) },
       };
+      const requestContext: ServerContext = {
+        options,
+        server: { ...context.server, trusted },
+        authorizeRequest: (requestor) => requestor,
+        closeStreams: context.closeStreams,
+      };
+
+      // `inject` runs the request through the routes without a network connection.
       const response = await inject(
         (rawRequest, rawResponse) => {
           // Set Content-Length to the size of the buffered body.
           const requestHeaders = body ? { ...headers, "content-length": String(body.length) } : headers;
           const request = Object.assign(rawRequest, { url, headers: requestHeaders });
-          contexts.set(request, {
-            options,
-            server: { ...context.server, trusted },
-            authorizeRequest: (requestor) => requestor,
-            closeStreams: context.closeStreams,
-          });
+          contexts.set(request, requestContext);
           routes.routing(request, rawResponse);
         },
         {
@@ -78,6 +82,7 @@ export function createReplicaServer(
   };
 }
 
+/** Reduces plugins to their names, because functions cannot be sent to another thread. */
 const namesOf = (plugins: readonly { readonly name: string }[]): readonly { readonly name: string }[] =>
   plugins.map(({ name }) => ({ name }));
 
@@ -98,7 +103,7 @@ function createAuditRecorder(auditMessages: AuditMessage[], auditLevel: AuditLev
     ended: ignore,
     annotate: (...args) => void auditMessages.push({ type: "annotate", args }),
     logRequestObject(metadata, text) {
-      // send only the identifying fields, because the remaining metadata can be large
+      // Send only the identifying fields, because the remaining metadata can be large.
       const { namespace, name, uid, resourceVersion } = metadata ?? {};
       auditMessages.push({
         type: "logRequestObject",

@@ -24,6 +24,12 @@ import type { ReplicaChange, ReplicaWrite, SerializedEntry, SerializedEvent, Wat
 /** The maximum number of cached entries and lists, with their parsed objects. */
 const MAX_CACHED = 1000;
 
+/**
+ * Returns a temporary 15-digit revision for encoding a write whose real revision is not known yet. The placeholder is
+ * later found by searching the JSON. It is random so that user data cannot match it.
+ */
+const createPlaceholderRevision = (): number => 1e14 + Math.floor(Math.random() * 8e14);
+
 const deserializeEntry = ({ key, revision, created, text }: SerializedEntry): KeyValue =>
   new StoredEntry(key, revision, created, { bytes: text });
 
@@ -46,9 +52,11 @@ export class RemoteStore implements Store {
   get(key: string): KeyValue | undefined {
     const cached = this.#entries.get(key);
     const response = this.channel.callSync("get", key, cached?.revision);
+    // "known" means that the cached entry is still current.
     if (response === "known") return cached;
     this.#entries.delete(key);
-    return response && cachePut(this.#entries, key, deserializeEntry(response));
+    if (!response) return undefined;
+    return cachePut(this.#entries, key, deserializeEntry(response));
   }
 
   list(prefix: string, options?: StoreListOptions): ListResult {
@@ -83,21 +91,21 @@ export class RemoteStore implements Store {
   async write(key: string, decide: DecideWrite): Promise<WriteOutcome> {
     for (;;) {
       const view = new RecordingView(this);
-      // The real revision is not known until the commit, so encode with a temporary one. It is later located by
-      // searching the JSON, and is random so that user data cannot match it.
-      const placeholderRevision = 1e14 + Math.floor(Math.random() * 8e14);
+      const placeholderRevision = createPlaceholderRevision();
       const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], view, placeholderRevision);
       const [result] = outcomes;
       if (!result || "error" in result) throw result?.error;
       const { outcome } = result;
       if (!outcome.changed) return { ...outcome, revision: 0 };
+
       const changes = events.map(toReplicaChange);
       const revision = await this.channel.call("commit", {
         ...view.proposal,
         changes: changes as unknown as ReplicaWrite["changes"],
       });
-      // Data that this attempt read has changed in the meantime, so decide the write again.
+      // The commit is refused if any data that this attempt read has changed. In that case, evaluate the write again.
       if (revision === undefined) continue;
+
       const primaryChange = changes[changes.length - 1];
       const created = outcome.previous?.created ?? revision;
       return {
@@ -120,6 +128,7 @@ export class RemoteStore implements Store {
     };
   }
 
+  /** Delivers events from the main thread to the watcher that they belong to. */
   dispatch({ watch, events }: WatchMessage): void {
     this.#watchers.get(watch)?.(events.map(deserializeEvent));
   }

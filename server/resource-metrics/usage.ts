@@ -1,7 +1,7 @@
 /**
- * Computes the pod and node metrics that metrics-server would report. It scrapes each kubelet at intervals, and needs
- * two samples for CPU usage. Here the scrape times are derived from the clock, so metrics cost nothing until they are
- * read. Source: kubernetes-sigs/metrics-server pkg/storage/{pod,node,types}.go.
+ * Computes the pod and node metrics that metrics-server would report. The real metrics-server scrapes each kubelet at
+ * intervals, and needs two samples for CPU usage. mockube instead derives the scrape times from the clock when metrics
+ * are requested, and does no background work. Source: kubernetes-sigs/metrics-server pkg/storage/{pod,node,types}.go.
  */
 import type { ResourceList } from "../../api/kinds/resource-list.js";
 import type { ContainerStatus, Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
@@ -38,15 +38,17 @@ const MIN_AGE_FRACTION = 10 / 15;
 const formatAmount = (units: number, scale: number, format: QuantityFormat): string =>
   formatQuantity({ unscaled: BigInt(Math.max(Math.round(units), 0)), scale, format });
 
+const NANO_SCALE = -9;
+
 const resourceList = ({ cpu, memory }: MetricsUsage): ResourceList => ({
-  cpu: formatAmount(cpu, -9, "DecimalSI"),
+  cpu: formatAmount(cpu, NANO_SCALE, "DecimalSI"),
   memory: formatAmount(memory, 0, "BinarySI"),
 });
 
 /** The minimum measurement window that metrics report, even if the scrape interval is 0. */
 const MIN_WINDOW_MS = 1000;
 
-const lastScrapeTime = (every: number, now: number): number => (every > 0 ? now - (now % every) : now);
+const lastScrapeTime = (intervalMs: number, now: number): number => (intervalMs > 0 ? now - (now % intervalMs) : now);
 
 const buildCommonFields = (
   { name, namespace, labels }: ObjectMeta,
@@ -76,14 +78,18 @@ function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> 
 
 /** Computes the PodMetrics of a pod. Undefined if no container runs, or if any has only just started. */
 export function computePodMetrics(pod: Pod, source: UsageSource, now: number): PodMetrics | undefined {
-  const { every } = source;
-  const scrapeTime = lastScrapeTime(every, now);
+  const intervalMs = source.every;
+  const scrapeTime = lastScrapeTime(intervalMs, now);
   const startTimes = containerStartTimes(pod);
   const sampledContainers = [...source.containers(pod)].filter(([name]) => (startTimes.get(name) ?? 0) <= scrapeTime);
+  if (sampledContainers.length === 0) return undefined;
+
   const latestStart = Math.max(...sampledContainers.map(([name]) => startTimes.get(name) ?? 0));
-  if (sampledContainers.length === 0 || scrapeTime - latestStart < every * MIN_AGE_FRACTION) return undefined;
+  if (scrapeTime - latestStart < intervalMs * MIN_AGE_FRACTION) return undefined;
+
+  const windowStart = Math.max(scrapeTime - intervalMs, latestStart);
   return {
-    ...buildCommonFields(pod.metadata, now, scrapeTime, Math.max(scrapeTime - every, latestStart)),
+    ...buildCommonFields(pod.metadata, now, scrapeTime, windowStart),
     containers: sampledContainers.map(([name, usage]) => ({ name, usage: resourceList(usage) })),
   };
 }
@@ -101,12 +107,15 @@ export function computeNodeMetrics(
   source: UsageSource,
   now: number,
 ): NodeMetrics | undefined {
-  const { every } = source;
-  const scrapeTime = lastScrapeTime(every, now);
-  if (!isKubeletReachable(node) || scrapeTime - every < Date.parse(node.metadata.creationTimestamp ?? ""))
-    return undefined;
+  if (!isKubeletReachable(node)) return undefined;
+
+  const intervalMs = source.every;
+  const scrapeTime = lastScrapeTime(intervalMs, now);
+  const previousScrapeTime = scrapeTime - intervalMs;
+  // CPU usage needs two samples, so the node must already have existed at the previous scrape.
+  if (previousScrapeTime < Date.parse(node.metadata.creationTimestamp ?? "")) return undefined;
   return {
-    ...buildCommonFields(node.metadata, now, scrapeTime, scrapeTime - every),
+    ...buildCommonFields(node.metadata, now, scrapeTime, previousScrapeTime),
     usage: resourceList(source.node(node, pods)),
   };
 }

@@ -51,13 +51,13 @@ export class Channels {
     stream.on("error", () => {});
     stream.on("close", resume);
     this.streams.push(stream);
-    this.listen(
-      channel,
-      (bytes) => {
-        if (bytes.length > 0 && !stream.destroyed && !stream.push(bytes)) this.backpressure.pauseFor(stream);
-      },
-      () => stream.push(null),
-    );
+
+    const onData = (bytes: Buffer): void => {
+      if (bytes.length === 0 || stream.destroyed) return;
+      const hasRoom = stream.push(bytes);
+      if (!hasRoom) this.backpressure.pauseFor(stream);
+    };
+    this.listen(channel, onData, () => stream.push(null));
     return stream;
   }
 
@@ -83,16 +83,20 @@ export class Channels {
   private handleMessage(message: Buffer): void {
     const [first] = message;
     if (first === undefined) return;
-    if (this.canClose && first === CLOSE) this.close(message);
-    else if (message.length > 1)
-      this.readers
-        .get(this.isBase64 ? first - ASCII_ZERO : first)
-        ?.onData(this.isBase64 ? decodeBase64(message) : message.subarray(1));
+    if (this.canClose && first === CLOSE) {
+      this.close(message);
+      return;
+    }
+
+    const hasPayload = message.length > 1;
+    if (!hasPayload) return;
+    const channel = this.isBase64 ? first - ASCII_ZERO : first;
+    this.readers.get(channel)?.onData(this.isBase64 ? decodeBase64(message) : message.subarray(1));
   }
 
   /** Handles a client's message that closes a channel. An invalid message closes the whole connection. */
   private close(message: Buffer): void {
-    // A malformed message gets an out-of-range channel, and so closes the connection.
+    // Treat a message of the wrong length as if it named a channel that does not exist.
     const channel = message.length === 2 ? message[1] : this.count;
     if (channel >= this.count) this.messages.close();
     this.readers.get(channel)?.end();

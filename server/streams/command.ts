@@ -50,11 +50,21 @@ export function execIn(
     command,
     failure: "error executing command in container",
     start: async (streams, terminal) => {
-      const session = await call.pods.exec(target, command, streams, await terminal?.first);
+      const initialSize = await terminal?.first;
+      const session = await call.pods.exec(target, command, streams, initialSize);
       if (session.refusal) throw new Error(session.refusal);
       return session;
     },
   });
+}
+
+function containerHasTty({ spec }: Pod, container: string): boolean {
+  const allContainers = [
+    ...(spec?.initContainers ?? []),
+    ...(spec?.containers ?? []),
+    ...(spec?.ephemeralContainers ?? []),
+  ];
+  return allContainers.find(({ name }) => name === container)?.tty === true;
 }
 
 /** The kubelet's implementation of `/attach`. */
@@ -68,18 +78,14 @@ export function attachTo(
   const notRunningError = isRunning(pod, container)
     ? undefined
     : `container ${container} not found in pod ${target.pod}_${target.namespace}`;
+
   // Whether an attached session has a terminal depends on the container's spec, not on the request's `tty` option.
-  const { spec } = pod;
-  const allContainers = [
-    ...(spec?.initContainers ?? []),
-    ...(spec?.containers ?? []),
-    ...(spec?.ephemeralContainers ?? []),
-  ];
-  const tty = allContainers.find(({ name }) => name === container)?.tty === true;
+  const tty = containerHasTty(pod, container);
   const ttyError =
     tty && streamOptions.stderr && !streamOptions.tty
       ? "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true"
       : undefined;
+
   const start = async (streams: CommandStreams): Promise<ContainerSession> => {
     const session = await call.pods.attach(target, streams);
     // An attached session always ends with code 0. The container's own exit code is reported in its status.
@@ -112,6 +118,7 @@ interface SessionStart {
   start(streams: CommandStreams, terminal: TerminalSizes | undefined): Promise<ContainerSession>;
 }
 
+/** Upgrades the connection and runs the session. If `errorText` is set, responds with that error instead. */
 async function serveSession(
   call: StreamCall,
   options: StreamOptions,
@@ -124,6 +131,7 @@ async function serveSession(
   if (!streamOptions.stdin && !streamOptions.stdout && !streamOptions.stderr)
     return sendKubeletError(call, 400, "you must specify at least 1 of stdin, stdout, stderr");
   if (errorText) return sendKubeletError(call, 500, errorText);
+
   const connection = getUpgradeConnection(request);
   if (!connection) return sendKubeletError(call, 500, "Upgrade request required\n");
   const client = getWebSocketConnection(request)

@@ -35,6 +35,8 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     }
     return true;
   }
+
+  /** Waits for a teacher's action to finish, then reloads the board and shows any error. */
   async function runAction(request: Promise<unknown>): Promise<void> {
     actionError = undefined;
     await request.catch((error: Error) => {
@@ -42,6 +44,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     });
     await refresh();
   }
+
   const actions: BoardActions = {
     reset({ id, name }) {
       if (confirm(state.texts.sure(name)))
@@ -60,6 +63,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     download: () =>
       void runAction(server.request<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
   };
+
   async function poll(): Promise<void> {
     while (!signal.aborted) {
       if (!document.hidden) {

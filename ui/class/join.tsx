@@ -52,6 +52,7 @@ export function showJoinPage(root: HTMLElement, server: PageApi, open: (token: s
       const { token, waitMs } = await server.request<JoinResponse>(`/door?${new URLSearchParams({ code })}`, {});
       if (token) return open(token);
       if (!waitMs) return draw(texts.wrongCode);
+      // There were too many wrong codes. The server says how long to wait before the next attempt.
       draw(texts.manyCodes);
       setTimeout(() => void joinWithCode(code), waitMs);
     } catch {

@@ -6,7 +6,8 @@ import { saveFile } from "./save-file.js";
 import type { Kit } from "./state.js";
 
 /**
- * The storage key that records that the learner has downloaded the kubeconfig, and no longer needs the instructions.
+ * The localStorage key that is set once the learner has downloaded the kubeconfig. The instructions then start
+ * collapsed.
  */
 const KUBECONFIG_SAVED_KEY = "kubeconfig-saved";
 

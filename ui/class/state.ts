@@ -34,6 +34,7 @@ export interface LearnerRow {
 export interface Board {
   /** The title of the lab. */
   readonly title: string;
+  /** The number of steps in the lab. */
   readonly steps: number;
   /** The duration of the lab. */
   readonly minutes: number;

@@ -16,5 +16,6 @@ export function isStuck(learner: LearnerRow, { steps, minutes }: Pick<Board, "st
   const { missing, vain: failedChecks, quietMs, hasCome } = learner;
   const hasPassedStep = missing?.length === 0;
   if (!hasCome || isFinished(learner, { steps }) || hasPassedStep) return false;
-  return failedChecks >= MAX_FAILED_CHECKS || quietMs > (STEP_TIME_FACTOR * minutes * MINUTE_MS) / steps;
+  const averageStepMs = (minutes * MINUTE_MS) / steps;
+  return failedChecks >= MAX_FAILED_CHECKS || quietMs > STEP_TIME_FACTOR * averageStepMs;
 }

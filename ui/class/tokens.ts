@@ -1,11 +1,16 @@
 /** Builds and classifies the tokens in class links. A token's prefix determines which page is shown. */
-const [BOARD, LEARNER] = ["board.", "learner."];
+const BOARD = "board.";
+const LEARNER = "learner.";
 
 export const boardToken = (secret: string): string => BOARD + secret;
 export const learnerToken = (secret: string): string => LEARNER + secret;
 /** Returns the token that opens a learner's page for the teacher. */
 export const visitToken = (board: string, id: string): string => `${board}/${encodeURIComponent(id)}`;
 
+/**
+ * Whether a token opens the teacher's board. With a `/` and a learner's ID appended, it opens that learner's page
+ * instead.
+ */
 export const opensBoard = (token: string): boolean => token.startsWith(BOARD) && !token.includes("/");
 /** Whether a token belongs to a learner. */
 export const opensLearner = (token: string): boolean => token.startsWith(LEARNER);

@@ -42,9 +42,10 @@ function withoutOldEvents(snapshot: ClusterSnapshot): HistoryStart["scene"] {
 }
 
 function applyChanges(snapshot: Map<string, ObjectSummary>, changes: readonly HistoryChange[]): void {
-  for (const { key, now } of changes)
-    if (now) snapshot.set(key, now);
+  for (const { key, now: summary } of changes) {
+    if (summary) snapshot.set(key, summary);
     else snapshot.delete(key);
+  }
 }
 
 export class ClusterHistory {
@@ -53,7 +54,7 @@ export class ClusterHistory {
   readonly #current: Map<string, ObjectSummary>;
   #changes: HistoryChange[];
   /** Caches the two most recently computed snapshots, because all UI components request the same points in time. */
-  #cache: readonly (readonly [moment: number, snapshot: ClusterSnapshot])[] = [];
+  #cache: readonly { readonly moment: number; readonly snapshot: ClusterSnapshot }[] = [];
 
   constructor({ at, scene, changes }: HistoryStart) {
     this.#startTime = at;
@@ -67,13 +68,17 @@ export class ClusterHistory {
   get startTime(): number {
     return this.#startTime;
   }
+
   /** The oldest available snapshot. */
   get first(): ClusterSnapshot {
     return this.#first;
   }
+
+  /** The latest snapshot. */
   get now(): ClusterSnapshot {
     return this.#current;
   }
+
   get changes(): readonly HistoryChange[] {
     return this.#changes;
   }
@@ -83,6 +88,8 @@ export class ClusterHistory {
     this.#cache = [];
     applyChanges(this.#current, changes);
     if (this.#changes.length <= MAX_CHANGES) return;
+
+    // Fold the oldest changes into the first snapshot.
     const droppedChanges = this.#changes.slice(0, -KEPT_CHANGES);
     this.#changes = this.#changes.slice(-KEPT_CHANGES);
     applyChanges(this.#first, droppedChanges);
@@ -91,12 +98,13 @@ export class ClusterHistory {
 
   /** Returns the snapshot at a given time, including changes made at exactly that time. */
   at(moment: number): ClusterSnapshot {
-    const cached = this.#cache.find(([at]) => at === moment);
-    if (cached) return cached[1];
+    const cached = this.#cache.find((entry) => entry.moment === moment);
+    if (cached) return cached.snapshot;
+
     const snapshot = new Map(this.#first);
     const firstLaterIndex = this.#changes.findIndex(({ at }) => at > moment);
     applyChanges(snapshot, firstLaterIndex < 0 ? this.#changes : this.#changes.slice(0, firstLaterIndex));
-    this.#cache = [...this.#cache.slice(-1), [moment, snapshot]];
+    this.#cache = [...this.#cache.slice(-1), { moment, snapshot }];
     return snapshot;
   }
 

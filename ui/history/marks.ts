@@ -29,13 +29,16 @@ export function findFailures(
   const failures = new Map<number, string>();
   const failing = new Map<string, boolean>();
   let position = 0;
-  for (const { at, key, now } of changes) {
+  for (const { at, key, now: object } of changes) {
+    // Move to the first slider position that shows this change.
     while (position < stops.length && (stops[position] as number) < at) position++;
     const wasFailing = failing.get(key) ?? isFailing(first.get(key));
-    const isFailingNow = isFailing(now);
-    if (isFailingNow !== wasFailing) failing.set(key, isFailingNow);
-    if (now && isFailingNow && !wasFailing && isShown(now.namespace) && !failures.has(position))
-      failures.set(position, now.name);
+    const isFailingNow = isFailing(object);
+    if (isFailingNow === wasFailing) continue;
+    failing.set(key, isFailingNow);
+
+    if (!object || !isFailingNow) continue;
+    if (isShown(object.namespace) && !failures.has(position)) failures.set(position, object.name);
   }
   return failures;
 }

@@ -9,20 +9,26 @@ const PAUSE_MS = 10_000;
 const MIN_SERIES_LENGTH = 5;
 
 /**
+ * Extracts the namespace from a key of the form `Kind/namespace/name`. It avoids parsing the whole key, because it runs
+ * on thousands of changes per frame.
+ */
+function namespaceOfKey(key: string): string {
+  const start = key.indexOf("/") + 1;
+  return key.slice(start, key.indexOf("/", start));
+}
+
+/**
  * Returns the times at which the shown namespaces changed. Changes in quick succession are merged, and get the time of
  * the last one.
  */
 export function findChangeTimes(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
   for (const { at, key } of changes) {
-    // Keys have the form `Kind/namespace/name`. They are not fully parsed, because this runs on thousands of changes
-    // per frame.
-    const namespaceStart = key.indexOf("/") + 1;
     // Skip Events, which only report other changes.
-    if (key.startsWith("Event/") || !isShown(key.slice(namespaceStart, key.indexOf("/", namespaceStart)))) continue;
-    const last = moments.length - 1;
-    if (last >= 0 && at - (moments[last] as number) < MERGE_WINDOW_MS) moments[last] = at;
-    else moments.push(at);
+    if (key.startsWith("Event/") || !isShown(namespaceOfKey(key))) continue;
+    const previous = moments.at(-1);
+    if (previous !== undefined && at - previous < MERGE_WINDOW_MS) moments.pop();
+    moments.push(at);
   }
   return moments;
 }
@@ -43,7 +49,9 @@ export const timelineStops = (
 export function lastSeries(stops: readonly number[]): number | undefined {
   let seriesEnd = stops.length;
   for (let i = stops.length - 1; i > 0; i--) {
-    if ((stops[i] as number) - (stops[i - 1] as number) < PAUSE_MS) continue;
+    const gapMs = (stops[i] as number) - (stops[i - 1] as number);
+    if (gapMs < PAUSE_MS) continue;
+    // A series begins at `i`, after a pause.
     if (seriesEnd - i >= MIN_SERIES_LENGTH) return stops[i - 1];
     seriesEnd = i;
   }

@@ -13,7 +13,10 @@ export interface RecordedReasons {
 const MAX_RECORDS = 2000;
 const NONE: WaitReasons = new Map();
 
-/** Appends a record, replacing any earlier record for the same moment. Such records differ only in their countdowns. */
+/**
+ * Appends a record. If the last record is for the same moment, it is replaced: the two differ only in countdowns such
+ * as "next try in 20 s".
+ */
 export function appendReasons(
   records: readonly RecordedReasons[],
   record: RecordedReasons,
@@ -22,6 +25,7 @@ export function appendReasons(
   return [...earlier.slice(-MAX_RECORDS), record];
 }
 
+/** Returns the reasons that were last recorded at or before `moment`. */
 export const recordedAt = (records: readonly RecordedReasons[], moment = Number.POSITIVE_INFINITY): WaitReasons =>
   records.findLast(({ at }) => at <= moment)?.waitReasons ?? NONE;
 

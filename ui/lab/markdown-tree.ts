@@ -17,6 +17,7 @@ function toTree(tokens: readonly Token[]): MarkdownNode[] {
   const roots: MarkdownNode[] = [];
   const ancestors: MarkdownNode[] = [];
   for (const token of tokens) {
+    // `nesting` is 1 for an opening token, -1 for a closing token, and 0 for any other.
     if (token.nesting < 0) {
       ancestors.pop();
       continue;

@@ -16,6 +16,7 @@ function commandsInTranscript(lines: readonly string[]): string {
   for (const line of lines) {
     const isInCommand = isContinued || hereDocumentEnd !== undefined;
     if (!isInCommand && !line.startsWith(PROMPT)) continue;
+    // A transcript shows the continuation lines of a command after the prompt `> `.
     const text: string = isInCommand ? line.replace(/^> /, "") : line.slice(PROMPT.length);
     commands.push(text);
     if (hereDocumentEnd === undefined) hereDocumentEnd = HERE_DOCUMENT.exec(text)?.[1];

@@ -32,18 +32,22 @@ export function terminalTabs(
   let lastId = FIRST_TAB.shown;
 
   function addTerminal(commands = ""): void {
-    // A terminal opened for commands replaces the previous such terminal, unless the user has typed in that one.
-    const ids = getState().terminals.ids.filter((id) => !commands || id !== untouchedId);
+    // A terminal that is opened for pasted commands replaces the last one opened that way, unless the user has typed
+    // there.
+    const replacedId = commands ? untouchedId : undefined;
+    const ids = getState().terminals.ids.filter((id) => id !== replacedId);
     const id = ++lastId;
     if (commands) untouchedId = id;
     pendingCommands.set(id, commands.trim());
     setState({ terminals: { ids: [...ids, id], shown: id } });
   }
+
   function showTerminal(id: number, ids = getState().terminals.ids): void {
     setState({ terminals: { ids, shown: id } });
     // Wait until the terminal has rendered.
     requestAnimationFrame(() => void screens.get(id)?.then((screen) => screen.focus()));
   }
+
   return {
     addTerminal,
     showTerminal,

@@ -25,12 +25,14 @@ const MAX_ITEMS = 4;
 interface ChangeInterval {
   /** The start of the interval, exclusive. */
   readonly from: number;
+  /** The end of the interval, inclusive. */
   readonly moment: number;
   isShown(namespace: string): boolean;
 }
 
 const readyEndpoints = (object: ObjectSummary | undefined): number =>
   object?.kind === "EndpointSlice" ? object.answers.filter(({ ready }) => ready).length : 0;
+
 /**
  * Returns the status of a workload, claim or node. ReplicaSets are skipped, because they duplicate their Deployment.
  */
@@ -42,6 +44,7 @@ function stateOf(object: ObjectSummary | undefined): string {
   return "ready" in object && typeof object.ready === "number" ? `${object.ready}/${object.wanted ?? "?"}` : "";
 }
 
+/** Describes how an object changed. Returns an empty list if the change is not visible on the page. */
 function describeChange(
   key: string,
   before: ObjectSummary | undefined,
@@ -60,8 +63,10 @@ function describeChange(
       ? []
       : [{ key: keyOf("Service", object.namespace, object.service), name: object.service, answers }];
   }
+
   const status = stateOf(after);
-  return !object || status === "" || status === stateOf(before) ? [] : [{ key, name: object.name, status }];
+  if (!object || status === "" || status === stateOf(before)) return [];
+  return [{ key, name: object.name, status }];
 }
 
 const podsFirst = ({ key }: ChangeDescription): number => (key.startsWith("Pod/") ? 0 : 1);
@@ -70,7 +75,9 @@ const podsFirst = ({ key }: ChangeDescription): number => (key.startsWith("Pod/"
 export function summarizeChanges(history: ClusterHistory, { from, moment, isShown }: ChangeInterval): ChangeSummary {
   const before = history.at(from);
   const snapshot = history.at(moment);
-  const keys = new Set(history.changes.flatMap(({ at, key }) => (at > from && at <= moment ? key : [])));
+  const changesInInterval = history.changes.filter(({ at }) => at > from && at <= moment);
+  const keys = new Set(changesInInterval.map(({ key }) => key));
+
   const changes: ChangeDescription[] = [];
   const events: EventSummary[] = [];
   for (const key of keys) {

@@ -25,7 +25,10 @@ const FAULTS_BY_STATUS: ReadonlyMap<string, FaultName> = new Map([
 export function findFailingPod({ slots, wanted, ready }: WorkloadModel): FaultModel | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;
   const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));
-  return slot && { slot, name: FAULTS_BY_STATUS.get(slot.pod?.status.replace("Init:", "") ?? "") };
+  if (!slot) return undefined;
+  // kubectl prefixes the status with `Init:` if it is that of an init container.
+  const status = slot.pod?.status.replace("Init:", "") ?? "";
+  return { slot, name: FAULTS_BY_STATUS.get(status) };
 }
 
 /** Extracts the kubelet's message from a wait reason, such as `configmap "settings" not found`. */

@@ -33,15 +33,18 @@ export function buildNodeModels(
     nodes.set(name, entry);
     return entry;
   };
+
   for (const [key, object] of snapshot) {
-    if (object.kind === "Node") entryFor(object.name).node = object;
-    // finished pods use no resources of a node
-    else if (object.kind === "Pod" && !object.ended && isShown(object.namespace))
+    if (object.kind === "Node") {
+      entryFor(object.name).node = object;
+    } else if (object.kind === "Pod" && !object.ended && isShown(object.namespace)) {
+      // Finished pods are left out, because they use no resources of a node.
       entryFor(object.node ?? "").pods.push(podOf(key, object));
+    }
   }
-  return [...nodes.values()].sort(
-    (a, b) => Number(a.name === "") - Number(b.name === "") || (a.name < b.name ? -1 : 1),
-  );
+
+  const unnamedLast = (a: NodeModel, b: NodeModel): number => Number(a.name === "") - Number(b.name === "");
+  return [...nodes.values()].sort((a, b) => unnamedLast(a, b) || (a.name < b.name ? -1 : 1));
 }
 
 const podOf = (key: string, pod: PodSummary): NodeModel["pods"][number] => ({

@@ -27,8 +27,8 @@ export const SYMBOLS: Readonly<Record<PodDisplayState, string>> = {
 export const ordinalOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? -1);
 
 /**
- * The limits on drawing a symbol for each pod: `together` is for one workload or node, and `inView` is for the whole
- * view.
+ * The maximum number of pods that are drawn as individual symbols: `together` for one workload or node, and `inView`
+ * for the whole view.
  */
 export const MAX_SYMBOLS = { together: 100, inView: 400 };
 

@@ -45,12 +45,13 @@ const STORAGE_KINDS = ["PersistentVolumeClaim", "PersistentVolume"];
  * "runsOn".
  */
 function relationByKind(kind: string, other: string): Relation {
-  if (ROUTING_KINDS.includes(kind))
-    return ROUTING_KINDS.includes(other) && ROUTING_KINDS.indexOf(other) < ROUTING_KINDS.indexOf(kind)
-      ? "reachedThrough"
-      : "leadsTo";
-  if (STORAGE_KINDS.includes(kind))
-    return STORAGE_KINDS.indexOf(other) > STORAGE_KINDS.indexOf(kind) ? "storesIn" : "usedBy";
+  if (ROUTING_KINDS.includes(kind)) {
+    const isOtherInFront = ROUTING_KINDS.includes(other) && ROUTING_KINDS.indexOf(other) < ROUTING_KINDS.indexOf(kind);
+    return isOtherInFront ? "reachedThrough" : "leadsTo";
+  }
+  if (kind === "PersistentVolumeClaim" && other === "PersistentVolume") return "storesIn";
+  if (STORAGE_KINDS.includes(kind)) return "usedBy";
+
   if (ROUTING_KINDS.includes(other)) return "reachedThrough";
   if (STORAGE_KINDS.includes(other)) return "storesIn";
   if (other === "Node") return "runsOn";
@@ -62,16 +63,10 @@ function relationByKind(kind: string, other: string): Relation {
 function isAllowedPeer(snapshot: ClusterSnapshot, policyKey: string, key: string): boolean {
   const networkPolicy = snapshot.get(policyKey);
   const object = snapshot.get(key);
-  // Recognize a workload by its fields: it is the only kind of object, apart from a pod, that has both `ready` and
-  // `labels`.
-  return (
-    networkPolicy?.kind === "NetworkPolicy" &&
-    object?.kind !== "Pod" &&
-    object !== undefined &&
-    "ready" in object &&
-    "labels" in object &&
-    !matchesValidSelector(networkPolicy.pods, object.labels)
-  );
+  if (networkPolicy?.kind !== "NetworkPolicy" || object === undefined) return false;
+  // Apart from pods, only workloads have both `ready` and `labels`.
+  const isWorkload = object.kind !== "Pod" && "ready" in object && "labels" in object;
+  return isWorkload && !matchesValidSelector(networkPolicy.pods, object.labels);
 }
 
 function classifyRelation(snapshot: ClusterSnapshot, key: string, other: string): Relation {

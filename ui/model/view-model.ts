@@ -11,6 +11,7 @@ export interface ViewModel {
   readonly snapshot: ClusterSnapshot;
   readonly ingresses: readonly IngressModel[];
   readonly services: readonly ServiceModel[];
+  /** The workloads, each with its pods. */
   readonly groups: readonly WorkloadModel[];
   readonly volumes: VolumesModel;
   readonly nodes: readonly NodeModel[];

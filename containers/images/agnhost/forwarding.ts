@@ -7,6 +7,23 @@ import { trapStopSignals } from "../signals.js";
 import { writeAndReturn } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
 
+const EXIT_INVALID_SETTING = 1;
+const EXIT_DATA_TOO_SHORT = 2;
+const EXIT_DATA_MISMATCH = 3;
+
+/** Reads from a connection until at least `length` characters have arrived, or the connection ends. */
+function readAtLeast(connection: Duplex, length: number): Promise<string> {
+  return new Promise((resolve) => {
+    let data = "";
+    connection.on("data", (chunk: Buffer) => {
+      data += chunk.toString();
+      if (data.length >= length) resolve(data);
+    });
+    connection.on("end", () => resolve(data));
+    connection.on("close", () => resolve(data));
+  });
+}
+
 /** Accepts one connection, checks the client's data, and replies in chunks. Environment variables configure it. */
 export const portForwardTester: AgnhostCommand = async (process) => {
   const printLine = (text: string, code = 0): Promise<number> => writeAndReturn(process.stdout, `${text}\n`, code);
@@ -15,46 +32,40 @@ export const portForwardTester: AgnhostCommand = async (process) => {
   const accepted = new Promise<Duplex>((resolve) => {
     close = process.machine.network.listen(port, resolve);
   });
+
   try {
     const connection = await process.until(accepted);
     connection.on("error", () => connection.destroy());
     await printLine("Accepted client connection");
+
     const expected = process.env.get("EXPECTED_CLIENT_DATA") ?? "";
     if (expected !== "") {
-      let data = "";
-      const received = new Promise<void>((resolve) => {
-        const onData = (chunk: Buffer): void => {
-          data += chunk.toString();
-          if (data.length >= expected.length) resolve();
-        };
-        connection.on("data", onData);
-        connection.on("end", resolve);
-        connection.on("close", resolve);
-      });
-      await process.until(received);
+      const data = await process.until(readAtLeast(connection, expected.length));
       if (data.length < expected.length)
         return await printLine(
           `Expected to read ${expected.length} bytes from client, but got ${data.length} instead. err=EOF`,
-          2,
+          EXIT_DATA_TOO_SHORT,
         );
       if (!data.startsWith(expected))
         return await printLine(
           `Expect to read ${quote(expected)}, but got ${quote(data.slice(0, expected.length))}. err=<nil>`,
-          3,
+          EXIT_DATA_MISMATCH,
         );
       await printLine("Received expected client data");
     }
+
     const numbers: number[] = [];
     for (const name of ["CHUNKS", "CHUNK_SIZE", "CHUNK_INTERVAL"]) {
       const text = process.env.get(name) ?? "";
       if (!/^-?\d+$/.test(text))
         return await printLine(
           `Error parsing ${name} ${quote(text)}: strconv.Atoi: parsing ${quote(text)}: invalid syntax`,
-          1,
+          EXIT_INVALID_SETTING,
         );
       numbers.push(Number(text));
     }
     const [chunkCount, chunkSize, intervalMs] = numbers;
+
     for (let i = 0; i < chunkCount; i++) {
       await process.until(new Promise<void>((resolve) => connection.write("x".repeat(chunkSize), () => resolve())));
       if (i + 1 < chunkCount) await process.sleep(intervalMs);
@@ -76,7 +87,8 @@ export const tcpReset: AgnhostCommand = async (process, args) => {
   });
   try {
     await log(process, `Serving on port ${flags.port}.\n`);
-    await trapStopSignals(process)();
+    const waitForStopSignal = trapStopSignals(process);
+    await waitForStopSignal();
     await log(process, "Shutting down after receiving signal: terminated.\n");
     await log(process, "Awaiting pod deletion.\n");
     return 0;

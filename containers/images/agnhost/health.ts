@@ -6,6 +6,7 @@ import { readFlags } from "../go/flags.js";
 import { log } from "../go/log.js";
 import { createTextResponse, notFound } from "../go/web.js";
 import { acceptConnections } from "../listener.js";
+import type { WebHandler } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
 
@@ -30,20 +31,24 @@ const PREFIX_BYTES = 5;
 const SERVICE_TAG = 0x0a;
 /** The protobuf tag of field 1 as a varint: HealthCheckResponse.status. */
 const STATUS_TAG = 0x08;
+/** Any further chunks of a request are ignored. */
+const MAX_REQUEST_CHUNKS = 100;
 
 /** Extracts the service name from a HealthCheckRequest. The name follows the prefix, a tag byte and a length byte. */
-const parseServiceName = (message: Buffer): string =>
-  message[PREFIX_BYTES] === SERVICE_TAG
-    ? message.subarray(PREFIX_BYTES + 2, PREFIX_BYTES + 2 + message[PREFIX_BYTES + 1]).toString()
-    : "";
+function parseServiceName(message: Buffer): string {
+  if (message[PREFIX_BYTES] !== SERVICE_TAG) return "";
+  const nameLength = message[PREFIX_BYTES + 1];
+  const nameStart = PREFIX_BYTES + 2;
+  return message.subarray(nameStart, nameStart + nameLength).toString();
+}
 
-function respond(stream: ServerHttp2Stream, grpcCode: number, text: string, servingStatus?: number): void {
-  const trailers = { "grpc-status": String(grpcCode), ...(text ? { "grpc-message": text } : {}) };
-  if (servingStatus === undefined) {
-    stream.respond({ ":status": 200, "content-type": "application/grpc", ...trailers }, { endStream: true });
-    return;
-  }
-  stream.on("wantTrailers", () => stream.sendTrailers(trailers));
+function sendError(stream: ServerHttp2Stream, grpcCode: number, text: string): void {
+  const trailers = { "grpc-status": String(grpcCode), "grpc-message": text };
+  stream.respond({ ":status": 200, "content-type": "application/grpc", ...trailers }, { endStream: true });
+}
+
+function sendServingStatus(stream: ServerHttp2Stream, servingStatus: number): void {
+  stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": String(OK) }));
   stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
   // The prefix of an uncompressed two-byte message, then the message.
   stream.end(Buffer.of(0, 0, 0, 0, 2, STATUS_TAG, servingStatus));
@@ -53,20 +58,23 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
   const { flags } = readFlags(args, FLAGS);
   const startedAt = process.now();
   const delay = flags["delay-unhealthy-sec"];
-  let isMarkedUnhealthy: boolean | undefined;
-  const isUnhealthy = (): boolean =>
-    isMarkedUnhealthy === true || (delay >= 0 && process.now() - startedAt >= delay * 1000);
+  let isMarkedUnhealthy = false;
+  const hasDelayPassed = (): boolean => delay >= 0 && process.now() - startedAt >= delay * 1000;
+  const isUnhealthy = (): boolean => isMarkedUnhealthy || hasDelayPassed();
 
   const { createServer } = await import("node:http2");
   const server = createServer();
   server.on("stream", (stream, headers) => {
     const chunks: Buffer[] = [];
     stream.on("error", () => stream.destroy());
-    stream.on("data", (chunk: Buffer) => chunks.length < 100 && chunks.push(chunk));
+    stream.on("data", (chunk: Buffer) => {
+      if (chunks.length < MAX_REQUEST_CHUNKS) chunks.push(chunk);
+    });
     stream.on("end", () => {
-      if (headers[":path"] !== "/grpc.health.v1.Health/Check") respond(stream, UNIMPLEMENTED, "unimplemented");
-      else if (parseServiceName(Buffer.concat(chunks)) !== flags.service) respond(stream, NOT_FOUND, "unknown service");
-      else respond(stream, OK, "", isUnhealthy() ? NOT_SERVING : SERVING);
+      if (headers[":path"] !== "/grpc.health.v1.Health/Check") sendError(stream, UNIMPLEMENTED, "unimplemented");
+      else if (parseServiceName(Buffer.concat(chunks)) !== flags.service)
+        sendError(stream, NOT_FOUND, "unknown service");
+      else sendServingStatus(stream, isUnhealthy() ? NOT_SERVING : SERVING);
     });
   });
   const close = acceptConnections(process, flags.port, (connection) => void server.emit("connection", connection));
@@ -76,18 +84,15 @@ export const grpcHealthChecking: AgnhostCommand = async (process, args) => {
     isMarkedUnhealthy = isFailing;
     return createTextResponse(formatDuration(child.now() - startedAt));
   };
+  const handleHttpRequest: WebHandler = ({ path }, child) => {
+    if (path === "/make-not-serving") return setHealth(child, { isFailing: true });
+    return path === "/make-serving" ? setHealth(child, { isFailing: false }) : notFound();
+  };
+
   try {
     await log(process, `Http server starting to listen on :${flags["http-port"]}`);
     await log(process, `gRPC server starting to listen on :${flags.port}`);
-    return await serve(process, [
-      [
-        flags["http-port"],
-        ({ path }, child) => {
-          if (path === "/make-not-serving") return setHealth(child, { isFailing: true });
-          return path === "/make-serving" ? setHealth(child, { isFailing: false }) : notFound();
-        },
-      ],
-    ]);
+    return await serve(process, [[flags["http-port"], handleHttpRequest]]);
   } finally {
     close();
   }

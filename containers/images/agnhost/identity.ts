@@ -12,6 +12,11 @@ export const LOG_FLAGS = { v: 0, vmodule: "", "log-flush-frequency": "5s", "logg
 /** The exit code of klog's fatal errors. */
 export const FATAL = 255;
 
+function requirePem(text: Uint8Array, description: string): void {
+  if (!Buffer.from(text).includes("-----BEGIN "))
+    throw new Error(`tls: failed to find any PEM data in ${description} input`);
+}
+
 /**
  * Loads the certificate and key. On failure, logs a fatal error and returns undefined. `sourceLocation` is the Go file
  * and line to show in that log entry.
@@ -31,21 +36,16 @@ export async function loadTlsIdentity(
   };
   try {
     const identity = { cert: read(flags["tls-cert-file"]), key: read(flags["tls-private-key-file"]) };
-    for (const [description, text] of Object.entries({ certificate: identity.cert, key: identity.key }))
-      if (!Buffer.from(text).includes("-----BEGIN "))
-        throw new Error(`tls: failed to find any PEM data in ${description} input`);
+    requirePem(identity.cert, "certificate");
+    requirePem(identity.key, "key");
     // Called only for validation: it throws if the key pair is unusable.
     createTlsAcceptor(identity, () => {});
     return identity;
   } catch (error) {
     if (error instanceof ProcessEnded) throw error;
     const { message } = error as Error;
-    await log(
-      process,
-      message.includes("key values mismatch") ? "tls: private key does not match public key" : message,
-      "F",
-      sourceLocation,
-    );
+    const goMessage = message.includes("key values mismatch") ? "tls: private key does not match public key" : message;
+    await log(process, goMessage, "F", sourceLocation);
     return undefined;
   }
 }

@@ -1,8 +1,8 @@
 import { kindText } from "../../../api/kinds/reviews.js";
 
 /**
- * Parses a review request of the given kind and versions, or returns an error message. `formatDecodeError` formats the message
- * for a body that is not a JSON object.
+ * Parses a review request of the given kind and versions, or returns an error message. `formatDecodeError` formats the
+ * message for a body that is not JSON, or lacks a kind or apiVersion.
  */
 export function readReview<T extends { readonly kind?: string; readonly apiVersion?: string }>(
   text: string,
@@ -17,8 +17,8 @@ export function readReview<T extends { readonly kind?: string; readonly apiVersi
     return formatDecodeError(`couldn't get version/kind; json parse error: ${(error as Error).message}`);
   }
   const { kind = "", apiVersion = "" } = value ?? {};
-  for (const [name, given] of Object.entries({ Kind: kind, apiVersion }))
-    if (given === "") return formatDecodeError(`Object '${name}' is missing in '${text}'`);
+  if (kind === "") return formatDecodeError(`Object 'Kind' is missing in '${text}'`);
+  if (apiVersion === "") return formatDecodeError(`Object 'apiVersion' is missing in '${text}'`);
   if (kind === expectedKind && versions.includes(apiVersion)) return value as T;
   return `Unsupported group version kind: ${kindText(apiVersion, kind)}`;
 }

@@ -11,6 +11,11 @@ const ALTERNATIVE_NAMES = "2.5.29.17";
 const DNS_NAME = 2;
 const ADDRESS = 7;
 
+// The tags of the optional fields of a TBSCertificate (RFC 5280).
+const VERSION_TAG = 0;
+const EXTENSIONS_TAG = 3;
+
+const X509_V3 = 2;
 const UTF8_STRING_TAG = 12;
 
 const text = (tag: number, value: string): Buffer => element(tag, [Buffer.from(value)]);
@@ -22,18 +27,21 @@ export function selfSigned(): TlsIdentity {
     ...["localhost", "example.com"].map((name) => context(DNS_NAME, Buffer.from(name))),
     context(ADDRESS, Buffer.from([127, 0, 0, 1])),
   ]);
-  // The fields are: version (2 means v3), serial number, signature algorithm, issuer, validity, subject, public key and
-  // extensions.
+  const extensions = sequence([sequence([oid(ALTERNATIVE_NAMES), element(TAG.octetString, [alternativeNames])])]);
+  const serialNumber = unsigned(Buffer.from([1]));
+  const validity = sequence([text(TAG.utcTime, "700101000000Z"), text(TAG.generalizedTime, "20840129160000Z")]);
+
   const toBeSigned = sequence([
-    context(0, unsigned(Buffer.from([2])), true),
-    unsigned(Buffer.from([1])),
+    context(VERSION_TAG, unsigned(Buffer.from([X509_V3])), /* compound */ true),
+    serialNumber,
     ECDSA_WITH_SHA256,
-    name,
-    sequence([text(TAG.utcTime, "700101000000Z"), text(TAG.generalizedTime, "20840129160000Z")]),
-    name,
+    name, // issuer
+    validity,
+    name, // subject
     publicKey.export({ format: "der", type: "spki" }),
-    context(3, sequence([sequence([oid(ALTERNATIVE_NAMES), element(TAG.octetString, [alternativeNames])])]), true),
+    context(EXTENSIONS_TAG, extensions, /* compound */ true),
   ]);
+
   const der = sequence([toBeSigned, ECDSA_WITH_SHA256, bitString(sign("sha256", toBeSigned, privateKey))]);
   const lines = der.toString("base64").match(/.{1,64}/g) ?? [];
   return {

@@ -12,7 +12,7 @@ const UNHANDLED_SIGNAL_CODE = 2;
 /** Serves HTTP on the ports until `waitForExit` returns an exit code. By default, it waits for a stop signal. */
 export async function serve(
   process: Process,
-  ports: Iterable<readonly [port: number, answer: WebHandler, identity?: TlsIdentity]>,
+  ports: Iterable<readonly [port: number, handler: WebHandler, identity?: TlsIdentity]>,
   waitForExit = async (): Promise<number> => {
     const nextStopSignal = trapStopSignals(process);
     await nextStopSignal();
@@ -21,7 +21,7 @@ export async function serve(
 ): Promise<number> {
   const closeFunctions: (() => void)[] = [];
   try {
-    for (const [port, answer, identity] of ports) closeFunctions.push(serveHttp(process, port, answer, { identity }));
+    for (const [port, handler, identity] of ports) closeFunctions.push(serveHttp(process, port, handler, { identity }));
     return await waitForExit();
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;

@@ -11,12 +11,15 @@ function handleUdpCommand(
   from: string,
   hostname: string,
   port: number,
-): readonly [answer: string | undefined, note: string] {
-  if (text === "hostname") return [hostname, "Sending udp hostName response"];
-  if (text.startsWith("echo ")) return [text.slice(5), `Echoing ${text.slice(5)} to UDP client ${from}`];
-  if (text === "clientip") return [from, `Sending clientip back to UDP client ${from}`];
-  if (text === "serverport") return [String(port), `Sending server port to UDP client ${port}`];
-  return [undefined, text ? `Unknown UDP command received from ${from}: ${text}` : ""];
+): { readonly reply?: string; readonly logLine?: string } {
+  if (text === "hostname") return { reply: hostname, logLine: "Sending udp hostName response" };
+  if (text.startsWith("echo ")) {
+    const reply = text.slice("echo ".length);
+    return { reply, logLine: `Echoing ${reply} to UDP client ${from}` };
+  }
+  if (text === "clientip") return { reply: from, logLine: `Sending clientip back to UDP client ${from}` };
+  if (text === "serverport") return { reply: String(port), logLine: `Sending server port to UDP client ${port}` };
+  return text ? { logLine: `Unknown UDP command received from ${from}: ${text}` } : {};
 }
 
 /** Starts netexec's UDP server, and returns a function that stops it. */
@@ -24,10 +27,10 @@ export async function serveUdp(process: Process, port: number): Promise<() => vo
   const { hostname, network } = process.machine;
   const socket = network.bind(port, (message, from) => {
     const text = Buffer.from(message).toString().trim().toLowerCase();
-    const [answer, note] = handleUdpCommand(text, `${from.address}:${from.port}`, hostname, port);
+    const { reply, logLine } = handleUdpCommand(text, `${from.address}:${from.port}`, hostname, port);
     // Logging fails if the process has already ended, which can be ignored.
-    if (note) log(process, note).catch(() => {});
-    if (answer !== undefined) void socket.send(Buffer.from(answer), from.address, from.port);
+    if (logLine) log(process, logLine).catch(() => {});
+    if (reply !== undefined) void socket.send(Buffer.from(reply), from.address, from.port);
   });
   await log(process, `Started UDP server on port  ${port}`);
   return () => socket.close();

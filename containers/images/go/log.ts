@@ -8,8 +8,9 @@ export function log(
   from = "log.go:245",
 ): Promise<void> {
   const timestamp = new Date(process.now()).toISOString();
-  // For example: `I0102 03:04:05.678000 1 log.go:245] text`, with the level, month and day, time, and PID.
-  return process.stderr.write(
-    `${level}${timestamp.slice(5, 7)}${timestamp.slice(8, 10)} ${timestamp.slice(11, 23)}000       1 ${from}] ${text.replace(/\n$/, "")}\n`,
-  );
+  const month = timestamp.slice(5, 7);
+  const day = timestamp.slice(8, 10);
+  const time = timestamp.slice(11, 23);
+  // For example: `I0102 03:04:05.678000       1 log.go:245] text`. The `1` is the process ID.
+  return process.stderr.write(`${level}${month}${day} ${time}000       1 ${from}] ${text.replace(/\n$/, "")}\n`);
 }

@@ -26,11 +26,14 @@ export const httpError = (text: string, status: number): WebResponse =>
 
 export const notFound = (): WebResponse => httpError("404 page not found", 404);
 
+const escapeAttribute = (text: string): string =>
+  text.replace(/&/g, "&amp;").replace(/"/g, "&#34;").replace(/</g, "&lt;");
+
 /** Like Go's http.Redirect. */
 export const httpRedirect = (location: string, status: number): WebResponse => ({
   status,
   headers: { "Content-Type": "text/html; charset=utf-8", Location: location },
-  body: `<a href="${location.replace(/&/g, "&amp;").replace(/"/g, "&#34;").replace(/</g, "&lt;")}">${STATUS[status] ?? ""}</a>.\n\n`,
+  body: `<a href="${escapeAttribute(location)}">${STATUS[status] ?? ""}</a>.\n\n`,
 });
 
 const STATUS: Readonly<Record<number, string>> = {

@@ -11,9 +11,10 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\\": "\\\\",
 };
 
+const escapeByte = (char: string): string => ESCAPES[char] ?? `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`;
+
 /** Quotes a string, escaping `"`, `\` and every byte that is not printable ASCII. */
-const quoted = (text: string): string =>
-  `"${text.replace(/[^ !#-[\]-~]/g, (letter) => ESCAPES[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
+const quoted = (text: string): string => `"${text.replace(/[^ !#-[\]-~]/g, escapeByte)}"`;
 
 /** Formats a reply for a terminal. `indent` precedes every line but the first. */
 export function formatReply(reply: RedisReply, indent = ""): string {
@@ -23,11 +24,14 @@ export function formatReply(reply: RedisReply, indent = ""): string {
   if (typeof reply === "number") return `(integer) ${reply}\n`;
   if (typeof reply === "string") return `${quoted(reply)}\n`;
   if (reply.length === 0) return "(empty array)\n";
-  const width = String(reply.length).length;
-  const inner = indent + " ".repeat(width + 2);
-  return reply
-    .map((element, i) => `${i > 0 ? indent : ""}${String(i + 1).padStart(width)}) ${formatReply(element, inner)}`)
-    .join("");
+
+  // An array becomes a numbered list, with right-aligned labels such as ` 9) ` and `10) `.
+  const numberWidth = String(reply.length).length;
+  const elementIndent = indent + " ".repeat(numberWidth + ") ".length);
+  const items = reply.map(
+    (element, i) => `${String(i + 1).padStart(numberWidth)}) ${formatReply(element, elementIndent)}`,
+  );
+  return items.join(indent);
 }
 
 /**

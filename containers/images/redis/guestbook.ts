@@ -33,13 +33,16 @@ ask({ cmd: "get", key: "messages" }).then(({ data }) => { messages = data; show(
 `;
 
 /** Returns a Service's host: `<NAME>_SERVICE_HOST` if `GET_HOSTS_FROM` is `env`, and otherwise the Service's name. */
-export const hostOf = ({ env }: Process, name: string): string =>
-  (env.get("GET_HOSTS_FROM") === "env" && env.get(`${name.toUpperCase().replaceAll("-", "_")}_SERVICE_HOST`)) || name;
+export function hostOf({ env }: Process, name: string): string {
+  if (env.get("GET_HOSTS_FROM") !== "env") return name;
+  return env.get(`${name.toUpperCase().replaceAll("-", "_")}_SERVICE_HOST`) || name;
+}
 
 async function queryRedis(process: Process, name: string, words: readonly string[]): Promise<string> {
   const client = new RedisClient(process, { host: hostOf(process, name), port: 6379, db: 0 });
   try {
     await client.ensureConnected();
+    // The Redis client represents bytes as latin1 strings, so convert from and to UTF-8.
     const reply = await client.request(words.map((word) => Buffer.from(word).toString("latin1")));
     return typeof reply === "string" ? Buffer.from(reply, "latin1").toString() : "";
   } finally {
@@ -51,19 +54,17 @@ async function answer({ path, query }: WebRequest, process: Process): Promise<We
   const html = { "Content-Type": "text/html" };
   if (path === "/" || path === "/index.html") return { headers: html, body: PAGE };
   if (path !== "/guestbook.php") return { status: 404, headers: html, body: "Not Found\n" };
+
+  const json = { "Content-Type": "application/json" };
   const key = query.get("key") ?? "";
   const value = query.get("value") ?? "";
   try {
-    const isSet = query.get("cmd") === "set";
-    const data = await queryRedis(
-      process,
-      isSet ? "redis-leader" : "redis-follower",
-      isSet ? ["SET", key, value] : ["GET", key],
-    );
-    return {
-      headers: { "Content-Type": "application/json" },
-      body: JSON.stringify(isSet ? { message: "Updated" } : { data }),
-    };
+    if (query.get("cmd") === "set") {
+      await queryRedis(process, "redis-leader", ["SET", key, value]);
+      return { headers: json, body: JSON.stringify({ message: "Updated" }) };
+    }
+    const data = await queryRedis(process, "redis-follower", ["GET", key]);
+    return { headers: json, body: JSON.stringify({ data }) };
   } catch (error) {
     if (!(error instanceof RedisConnectionError)) throw error;
     return { status: 500, headers: html, body: `Fatal error: Uncaught exception: ${error.message}` };

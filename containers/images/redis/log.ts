@@ -9,10 +9,11 @@ export type RedisLog = (level: RedisLogLevel, text: string) => void;
  * and S for a replica. Writes are not awaited, but stay in order.
  */
 export function createLogger(process: Process, role: () => "C" | "M" | "S"): RedisLog {
-  const sink = process.descriptors.get(1)?.sink;
+  const stdout = process.descriptors.get(1)?.sink;
   return (level, text) => {
-    const at = new Date(process.now());
-    const date = `${at.toUTCString().slice(5, 16)} ${at.toISOString().slice(11, 23)}`;
-    sink?.write(Buffer.from(`${process.pid}:${role()} ${date} ${level} ${text}\n`), () => {});
+    const now = new Date(process.now());
+    const date = now.toUTCString().slice(5, 16);
+    const time = now.toISOString().slice(11, 23);
+    stdout?.write(Buffer.from(`${process.pid}:${role()} ${date} ${time} ${level} ${text}\n`), () => {});
   };
 }

@@ -13,24 +13,27 @@ export class RedisSession {
   name = "";
   /** The port that the replica has reported before `PSYNC`. */
   replicaPort = 0;
-  /** `ASKING`: the next command may use a slot that this server is importing. */
+  /** Set by `ASKING`. The next command may use a slot that this server is importing. */
   isAsking = false;
-  /** `READONLY`: a replica may answer instead of its master. */
+  /** Set by `READONLY`. A replica may then serve this client's reads instead of its master. */
   isReading = false;
   /** The commands queued since `MULTI`, or undefined outside a transaction. */
   queue: (readonly string[])[] | undefined;
   /** A queued command was invalid, so EXEC will abort. */
   hasQueueError = false;
+  /** Whether `EXEC` is running the queued commands right now. */
   isInTransaction = false;
   readonly channels = new Set<string>();
   readonly patterns = new Set<string>();
   readonly host: string;
   readonly address: string;
+  /** The time at which the client connected. */
   readonly since: number;
   lastCommand = "NULL";
   private readonly requests: (readonly string[])[] = [];
+  /** Whether a blocking command is waiting for its reply. */
   private isBusy = false;
-  /** `QUIT`: the connection ends after the last reply. */
+  /** Set by `QUIT`. The connection ends after the last reply. */
   isQuitting = false;
 
   constructor(
@@ -46,8 +49,9 @@ export class RedisSession {
     const reader = new RedisReader();
     connection?.on("data", (bytes: Buffer) =>
       this.runGuarded(() => {
-        for (const words of reader.push(bytes))
+        for (const words of reader.push(bytes)) {
           if (Array.isArray(words) && words.length > 0) this.requests.push(words.map(String));
+        }
         this.processRequests();
       }),
     );
@@ -96,21 +100,26 @@ export class RedisSession {
     while (this.requests.length > 0 && !this.isQuitting && !this.isClosed) {
       const reply = this.server.handleCommand(this, this.requests.shift() as readonly string[]);
       if (reply instanceof Promise) {
-        this.isBusy = true;
-        this.server.process.background(
-          reply.then((delayedReply: RedisReply) => {
-            this.isBusy = false;
-            this.runGuarded(() => {
-              this.send(encode(delayedReply));
-              this.processRequests();
-            });
-          }),
-        );
+        this.blockUntil(reply);
         break;
       }
       if (reply !== undefined) text += encode(reply);
     }
     this.send(text);
     if (this.isQuitting) this.close();
+  }
+
+  /** Suspends request processing until a blocking command has its reply. */
+  private blockUntil(reply: Promise<RedisReply>): void {
+    this.isBusy = true;
+    this.server.process.background(
+      reply.then((delayedReply: RedisReply) => {
+        this.isBusy = false;
+        this.runGuarded(() => {
+          this.send(encode(delayedReply));
+          this.processRequests();
+        });
+      }),
+    );
   }
 }

@@ -10,16 +10,18 @@ export const newId = (): string => randomBytes(20).toString("hex");
 
 export class ReplicationStream {
   id = newId();
-  /** The previous replication ID, and the offset at which it ended. */
+  /** The previous replication ID. */
   formerId = NO_ID;
+  /** The offset at which the previous ID was replaced, or -1 if there was none. */
   formerEnd = -1;
-  /** How many characters were written in total. */
+  /** The total number of bytes written to the stream. */
   offset = 0;
-  /** The backlog is active, because a replica has connected. */
+  /** Whether a backlog is being kept. It starts when the first replica connects. */
   hasBacklog = false;
   private chunks: string[] = [];
   /** The length of the backlog. */
   length = 0;
+  /** The database of the last SELECT in the stream. */
   private db: number | undefined;
 
   rotateId(): void {
@@ -54,6 +56,8 @@ export class ReplicationStream {
     this.offset += text.length;
     this.chunks.push(text);
     this.length += text.length;
+
+    // Let the backlog grow to twice its size before trimming it.
     if (this.length < 2 * BACKLOG_SIZE) return;
     const tail = this.chunks.join("").slice(-BACKLOG_SIZE);
     this.chunks = [tail];
@@ -61,8 +65,8 @@ export class ReplicationStream {
   }
 
   /**
-   * The backlog from an offset. Undefined if the ID belongs to another stream, or the offset is no longer in the
-   * backlog.
+   * Returns the backlog from `position` on, where the stream's first byte has position 1. Returns undefined if the ID
+   * belongs to another stream, or the position is no longer in the backlog.
    */
   backlogSince(id: string, position: number): string | undefined {
     const isOurs = id === this.id || (id === this.formerId && position <= this.formerEnd);

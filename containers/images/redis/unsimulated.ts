@@ -11,11 +11,12 @@ ZINTERCARD ZINTERSTORE ZLEXCOUNT ZMPOP ZMSCORE ZRANDMEMBER ZRANGEBYLEX ZRANGESTO
     " ",
   ),
 );
+/** Matches the prefixes of whole command families: streams, geospatial indexes and modules. */
 const FAMILIES =
   /^(?:X(?:ACK|ADD|AUTOCLAIM|CLAIM|DEL|GROUP|INFO|LEN|PENDING|RANGE|READ|REVRANGE|SETID|TRIM)|GEO|(?:BF|CF|CMS|FT|JSON|TDIGEST|TOPK|TS)\.)/;
 const OPTIONS = /^(?:BYLEX|BYSCORE|REV|LIMIT|NOVALUES|WITHSCORE|IFD?EQ|IFD?NE)$/;
 
-/** Whether real Redis has a command with this upper-case name. */
+/** Whether this upper-case name is a command that real Redis has and mockube lacks. */
 export const isRealCommand = (name: string): boolean => COMMANDS.has(name) || FAMILIES.test(name);
 export const isRealOption = (name: string): boolean => OPTIONS.test(name);
 

@@ -3,6 +3,8 @@ import type { SqlConnection } from "./connection.js";
 import { quoteName } from "./tokens.js";
 import type { SqlScalar } from "./types.js";
 
+const MAX_BATCH_SIZE = 65_535;
+
 export interface AutoIncrementTarget {
   /** The table's name in SQLite. */
   readonly table: string;
@@ -27,8 +29,8 @@ export class IdAllocator {
   private batchEnd = 0n;
   private batchCount = 0;
   /**
-   * The number of rows still to come, of those that the current batch was reserved for. If an explicit ID jumps past
-   * the batch, the next batch has this size.
+   * How many more rows the current batch was reserved for. If an explicit ID skips past the end of the batch, the next
+   * batch is reserved for this many rows.
    */
   private expectedRows = 0;
 
@@ -46,9 +48,9 @@ export class IdAllocator {
   finish(): SqlScalar {
     const { connection, target, firstGenerated = "NULL" } = this;
     connection.query(`UPDATE sqlite_sequence SET seq = ${this.counter} WHERE name = ?`, target.table);
-    return connection.query(
-      `SELECT min(_rowid_) FROM ${quoteName(target.table)} WHERE _rowid_ >= ${firstGenerated}`,
-    )[0][0];
+    const sql = `SELECT min(_rowid_) FROM ${quoteName(target.table)} WHERE _rowid_ >= ${firstGenerated}`;
+    const [[firstInsertedId]] = connection.query(sql);
+    return firstInsertedId;
   }
 
   /** Returns the next row's ID: `explicit` if the row has one, and otherwise a generated ID. */
@@ -62,12 +64,19 @@ export class IdAllocator {
 
   private generate(): bigint {
     if (this.highestUsed < this.batchEnd) return this.highestUsed + 1n;
+
+    // The current batch is used up, so reserve the next one.
     const id = this.counter + 1n;
-    this.expectedRows ||= this.batchCount === 0 ? (this.target.rowCount ?? 1) : Math.min(2 ** this.batchCount, 65_535);
+    if (this.expectedRows === 0) this.expectedRows = this.nextBatchSize();
     this.batchCount++;
     this.counter += BigInt(this.expectedRows);
     this.batchEnd = this.counter;
     this.firstGenerated ??= id;
     return id;
+  }
+
+  private nextBatchSize(): number {
+    if (this.batchCount === 0) return this.target.rowCount ?? 1;
+    return Math.min(2 ** this.batchCount, MAX_BATCH_SIZE);
   }
 }

@@ -39,10 +39,7 @@ export interface DefinitionEvent extends Omit<SqlEvent, "statements"> {
   readonly constants: Readonly<Record<string, SqlScalar | undefined>>;
 }
 
-/**
- * An event in the binary log. A plain SqlEvent comes from an earlier mockube release, which logged every statement that
- * way.
- */
+/** An event in the binary log. A plain SqlEvent occurs only in logs written by earlier mockube releases. */
 export type BinlogEvent = RowsEvent | BulkEvent | DefinitionEvent | SqlEvent;
 
 /**
@@ -67,7 +64,9 @@ export class RowRecorder implements SqlRowObserver {
 
   constructor(
     readonly table: SqlTable,
+    /** How many more bytes of row changes may be logged. */
     private bytesLeft: number,
+    /** The table's AUTO_INCREMENT counter before the statement. */
     private readonly counter?: SqlScalar,
   ) {}
 

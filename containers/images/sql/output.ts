@@ -11,12 +11,14 @@ export function pad(text: string, width: number, isRight = false): string {
 export const columnWidths = (rows: readonly (readonly (string | null)[])[], nullText: string): number[] =>
   rows[0].map((_, i) => rows.reduce((max, row) => Math.max(max, textWidth(row[i] ?? nullText)), 0));
 
-/** Writes lines in chunks. With its padding, a table can be far larger than its data. */
+const CHUNK_LENGTH = 16_384;
+
+/** Writes lines in chunks instead of joining them all, because padding can make a table far larger than its data. */
 export async function writeAll(output: ProgramOutput, lines: Iterable<string>): Promise<void> {
   let chunk = "";
   for (const line of lines) {
     chunk += line;
-    if (chunk.length < 16_384) continue;
+    if (chunk.length < CHUNK_LENGTH) continue;
     await output.write(chunk);
     chunk = "";
   }

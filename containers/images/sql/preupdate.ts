@@ -3,7 +3,7 @@ import type { Database, Sqlite3Static } from "@sqlite.org/sqlite-wasm";
 import type { SqlTable } from "./tables.js";
 import type { SqlScalar } from "./types.js";
 
-/** An inserted row has no values before, and a deleted row none after. */
+/** A change to one row. `before` is absent for an insert, and `after` is absent for a delete. */
 export interface SqlRowChange {
   readonly before?: readonly SqlScalar[];
   readonly after?: readonly SqlScalar[];
@@ -25,27 +25,31 @@ export interface SqlRowWatch {
 
 type HookArguments = [context: number, db: number, operation: number, schema: number, table: number, rowid: bigint];
 
+const NULL_POINTER = 0;
+
 /** Watches a table for direct changes, which excludes those of foreign key actions. */
 export function watchRows({ capi, wasm }: Sqlite3Static, database: Database, observer: SqlRowObserver): SqlRowWatch {
   const { table } = observer;
   const readRow = (read: typeof capi.sqlite3_preupdate_old_js) =>
     table.columns.map((_, column) => read(database, column) as SqlScalar);
-  const onUpdate = (...[, db, operation, , name, rowid]: HookArguments): void => {
+  const onUpdate = (...[_context, db, operation, _schema, tableName, rowid]: HookArguments): void => {
     const start = performance.now();
-    if (wasm.exports.sqlite3_preupdate_depth(db) > 0 || wasm.cstrToJs(name) !== `${table.database}.${table.name}`)
-      return;
+    const isIndirectChange = wasm.exports.sqlite3_preupdate_depth(db) > 0;
+    if (isIndirectChange || wasm.cstrToJs(tableName) !== `${table.database}.${table.name}`) return;
+
     const after = operation === capi.SQLITE_DELETE ? undefined : readRow(capi.sqlite3_preupdate_new_js);
     if (operation === capi.SQLITE_INSERT || !observer.needsOldValues) observer.onChange({ after });
     else observer.onChange({ before: readRow(capi.sqlite3_preupdate_old_js), after, rowid: Number(rowid) });
     watch.overheadMs += performance.now() - start;
   };
+
   // The callback's C signature: `v` is void, `p` a pointer, `i` an int32 and `j` an int64.
   const hook = wasm.installFunction(onUpdate, "v(ppippjj)");
-  wasm.exports.sqlite3_preupdate_hook(database.pointer, hook, 0);
+  wasm.exports.sqlite3_preupdate_hook(database.pointer, hook, NULL_POINTER);
   const watch: SqlRowWatch = {
     overheadMs: 0,
     stop() {
-      wasm.exports.sqlite3_preupdate_hook(database.pointer, 0, 0);
+      wasm.exports.sqlite3_preupdate_hook(database.pointer, NULL_POINTER, NULL_POINTER);
       wasm.uninstallFunction(hook);
     },
   };

@@ -1,4 +1,4 @@
-/** HTTP requests of mockube's programs. */
+/** An HTTP client for the simulated programs that run in containers. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { type HttpRequest, type HttpResponse, sendRequest } from "../../shell/system/http.js";

@@ -2,6 +2,13 @@ import { SystemError } from "../../errors.js";
 import { type Executable, findExecutableOrStub, locate } from "../../kernel/find.js";
 import type { Shell } from "./shell.js";
 
+const NOT_EXECUTABLE_CODE = 126;
+const NOT_FOUND_CODE = 127;
+/** How much of a file is read to tell a script from a binary. */
+const SNIFF_BYTES = 80;
+
+const isMissingFile = ({ code }: SystemError): boolean => code === "ENOENT" || code === "ENOTDIR";
+
 /** Finds the program for a command line. On failure, prints the reason and returns the exit code. */
 export async function findProgram(
   shell: Shell,
@@ -14,27 +21,27 @@ export async function findProgram(
     return findExecutableOrStub(files, env, args);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
-    // a file without `#!` is a script for this shell
+    // Run a text file that has no `#!` line as a shell script.
     if (error.code === "ENOEXEC") {
       const path = locate(files, name, env.get("PATH"));
-      const head = files.read(path, 80);
-      // A NUL byte marks a binary file.
-      if (!head.includes(0)) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
+      const isBinary = files.read(path, SNIFF_BYTES).includes(0);
+      if (!isBinary) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
     }
-    const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
     await shell.printError(`${name}: ${describeLookupError(shell, name, error)}`);
-    return isMissing ? 127 : 126;
+    return isMissingFile(error) ? NOT_FOUND_CODE : NOT_EXECUTABLE_CODE;
   }
 }
 
 function describeLookupError(shell: Shell, name: string, error: SystemError): string {
-  const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
-  if (name === "" && !shell.isBash) return "Permission denied";
-  if (!shell.isBash) return isMissing ? "not found" : error.message;
-  if (isMissing && !name.includes("/")) return shell.command === "exec" ? "not found" : "command not found";
-  if (isMissing)
-    return shell.process.files.kind(name) === undefined
-      ? "No such file or directory"
-      : "cannot execute: required file not found";
-  return shell.process.files.kind(name) === "directory" ? "Is a directory" : error.message;
+  const isMissing = isMissingFile(error);
+  if (!shell.isBash) {
+    if (name === "") return "Permission denied";
+    return isMissing ? "not found" : error.message;
+  }
+
+  const { files } = shell.process;
+  if (!isMissing) return files.kind(name) === "directory" ? "Is a directory" : error.message;
+  if (!name.includes("/")) return shell.command === "exec" ? "not found" : "command not found";
+  // If the file itself exists, the missing file is its interpreter.
+  return files.kind(name) === undefined ? "No such file or directory" : "cannot execute: required file not found";
 }

@@ -10,6 +10,7 @@ const COMMON: SpecialParameters = {
   $: ({ pid }) => pid,
   "#": ({ positional }) => positional.length,
   "!": ({ jobs }) => jobs.lastPid,
+  // `$-` lists the letters of the enabled options.
   "-": ({ options, isInteractive }) =>
     [..."aefuvx"].filter((letter) => options.has(LETTERS[letter])).join("") + (isInteractive ? "i" : ""),
   LINENO: ({ line }) => line,

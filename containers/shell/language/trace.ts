@@ -7,7 +7,8 @@ const BUSYBOX_NEEDS_QUOTES = /[^\w+,\-./:@\]^]/;
 /** Matches words that bash quotes, because they contain shell syntax. */
 const BASH_NEEDS_QUOTES = /[\s'"\\|&;()<>!{}*[\]?^$`]|(?:^|[=:])~|^#|^$/;
 
-const quoted = (text: string, quote: string): string => `'${text.replaceAll("'", `'${quote}'`)}'`;
+/** Wraps text in single quotes. `escapedQuote` is how the shell writes a literal single quote between quoted parts. */
+const quoted = (text: string, escapedQuote: string): string => `'${text.replaceAll("'", `'${escapedQuote}'`)}'`;
 
 export function quoteForTrace(text: string, dialect: Dialect): string {
   if (dialect === "ash") return BUSYBOX_NEEDS_QUOTES.test(text) ? quoted(text, `"'"`) : text;

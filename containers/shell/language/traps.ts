@@ -13,7 +13,11 @@ export class Traps {
    * signal.
    */
   status = 0;
+  /** Ends the current wait in `interruptible`. */
   private wake: (() => void) | undefined;
+  private catchesInterrupts = false;
+  /** Whether the user has pressed ^C since the last check. */
+  private isInterrupted = false;
 
   constructor(
     public process: Process,
@@ -23,8 +27,6 @@ export class Traps {
     for (const [event, action] of parent?.actions ?? []) if (action === "") this.actions.set(event, "");
   }
 
-  private isInterrupted = false;
-
   /** Makes ^C interrupt only the current command, for an interactive shell. */
   catchInterrupts(): void {
     this.catchesInterrupts = true;
@@ -33,7 +35,6 @@ export class Traps {
       this.wake?.();
     });
   }
-  private catchesInterrupts = false;
 
   /** Throws Interrupted if the user has pressed ^C. */
   throwIfInterrupted(): void {
@@ -58,18 +59,21 @@ export class Traps {
   set(event: TrapEvent, action: string | undefined): void {
     if (action === undefined) this.actions.delete(event);
     else this.actions.set(event, action);
+
+    // These events are not signals, and need no signal handler.
     if (event === "EXIT" || event === "ERR" || event === "DEBUG" || event === "RETURN") return;
     if (action === undefined && event === "INT" && this.catchesInterrupts) this.catchInterrupts();
     else if (action === undefined) this.process.on(event, "default");
     else if (action === "") this.process.on(event, "ignore");
-    else
-      this.process.on(event, () => {
-        const text = this.actions.get(event);
-        if (text === undefined) return;
-        this.pendingActions.push(text);
-        this.status = 128 + SIGNALS[event];
-        this.wake?.();
-      });
+    else this.process.on(event, () => this.queueAction(event));
+  }
+
+  private queueAction(signal: Signal): void {
+    const action = this.actions.get(signal);
+    if (action === undefined) return;
+    this.pendingActions.push(action);
+    this.status = 128 + SIGNALS[signal];
+    this.wake?.();
   }
 
   get(event: TrapEvent): string | undefined {

@@ -53,7 +53,10 @@ export function wrapConnection(process: Process, stream: Duplex, address: string
 /** How long Linux waits for an answer to a connection attempt. Source: tcp_syn_retries in the kernel's ip-sysctl. */
 const CONNECT_TIMEOUT_MS = 131_000;
 
-/** Opens a TCP connection, and reports a timeout immediately instead of waiting. */
+/**
+ * Opens a TCP connection. If the peer does not answer, throws ETIMEDOUT at once, whereas `dial` first waits as Linux
+ * would.
+ */
 export async function openConnection(process: Process, address: string, port: number): Promise<Duplex> {
   try {
     const connection = await process.until(process.machine.network.connect(address, port));
@@ -85,12 +88,14 @@ export async function dialHost(
   process: Process,
   host: string,
   port: number,
-  onAttempt = async (_: string): Promise<void> => {},
+  onAttempt = async (_address: string): Promise<void> => {},
 ): Promise<DialResult> {
-  const addresses = await resolveAddresses(process, host.replace(/^\[(.*)\]$/, "$1"));
+  const hostWithoutBrackets = host.replace(/^\[(.*)\]$/, "$1");
+  const addresses = await resolveAddresses(process, hostWithoutBrackets);
   if (addresses.length === 0) throw new NameError(host);
+
   let lastError: Unreachable | undefined;
-  for (const address of addresses)
+  for (const address of addresses) {
     try {
       await onAttempt(address);
       return { stream: await dial(process, address, port), address };
@@ -98,11 +103,13 @@ export async function dialHost(
       if (!(error instanceof SystemError)) throw error;
       lastError = new Unreachable(address, error);
     }
+  }
   throw lastError;
 }
 
 /** Like `dialHost`, but returns program streams. */
 export async function connect(...dialArgs: Parameters<typeof dialHost>): Promise<ClientConnection> {
   const { stream, address } = await dialHost(...dialArgs);
-  return wrapConnection(dialArgs[0], stream, address);
+  const [process] = dialArgs;
+  return wrapConnection(process, stream, address);
 }

@@ -3,6 +3,8 @@ import { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
 import type { Datagrams, Process } from "../../program.js";
 
+const ANY_FREE_PORT = 0;
+
 interface UdpPeer {
   readonly address: string;
   readonly port: number;
@@ -29,7 +31,9 @@ function streamTo(peer: UdpPeer, getSocket: () => Datagrams): Duplex {
 
 export function connectUdp({ machine }: Process, address: string, port: number): Duplex {
   const stream = streamTo({ address, port }, () => socket);
-  const socket = machine.network.bind(0, (message, from) => void (from.port === port && stream.push(message)));
+  const socket = machine.network.bind(ANY_FREE_PORT, (message, from) => {
+    if (from.port === port) stream.push(message);
+  });
   return stream;
 }
 

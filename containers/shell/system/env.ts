@@ -20,24 +20,25 @@ export async function runInstead(
 
 export const env: Program = async (process) => {
   const options = readOptions(process.args, "+ i,ignore-environment u,unset: 0,null C,chdir: S,split-string: v");
-  const words = [
-    ...(options
-      .value("S")
-      ?.split(/\s+/)
-      .filter((word) => word !== "") ?? []),
-    ...options.rest,
-  ];
+  const splitWords = (options.value("S") ?? "").split(/\s+/).filter((word) => word !== "");
+  const words = [...splitWords, ...options.rest];
   const folder = options.value("C");
   if (folder !== undefined) process.files.enter(folder);
+
+  // A lone `-` means the same as `-i`.
   const startsEmpty = options.has("i") || words[0] === "-";
   if (words[0] === "-") words.shift();
   const variables = new Map(startsEmpty ? [] : process.env);
   for (const name of options.values("u")) variables.delete(name);
-  for (let word = words[0]; word?.includes("="); word = words[0]) {
+
+  // Leading NAME=VALUE words set variables. The remaining words are the command.
+  while (words[0]?.includes("=")) {
+    const [word] = words;
     const index = word.indexOf("=");
     variables.set(word.slice(0, index), word.slice(index + 1));
     words.shift();
   }
+
   if (words.length > 0) return runInstead(process, words, variables);
   const end = options.has("0") ? "\0" : "\n";
   await process.stdout.write([...variables].map(([name, value]) => `${name}=${value}${end}`).join(""));
@@ -47,11 +48,10 @@ export const env: Program = async (process) => {
 export const printenv: Program = async (process) => {
   const names = process.args.slice(1);
   const found = names.filter((name) => process.env.has(name));
-  await process.stdout.write(
-    (names.length > 0
+  const lines =
+    names.length > 0
       ? found.map((name) => `${process.env.get(name)}\n`)
-      : [...process.env].map((pair) => `${pair.join("=")}\n`)
-    ).join(""),
-  );
+      : [...process.env].map(([name, value]) => `${name}=${value}\n`);
+  await process.stdout.write(lines.join(""));
   return found.length === names.length ? 0 : 1;
 };

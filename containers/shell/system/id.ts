@@ -12,38 +12,55 @@ interface UserGroups {
 /** The index of the primary group ID in a line of /etc/passwd. */
 const PASSWD_GID_FIELD = 3;
 
+type AccountList = ReturnType<typeof readUsers>;
+
+const sortIds = (ids: readonly number[]): number[] => [...ids].sort((a, b) => a - b);
+
+/** Returns the IDs of the process itself. Its supplementary groups are sorted. */
+function currentIdentity({ files: { user } }: Process): UserGroups {
+  return { uid: user.uid, groups: [...new Set([user.gid, ...sortIds(user.groups)])] };
+}
+
+/** Looks up a user by name or ID. The supplementary groups keep the order of /etc/group. */
+function lookUpIdentity({ files }: Process, users: AccountList, userName: string): UserGroups {
+  const user = users.find(({ name }) => name === userName) ?? users.find((account) => String(account.id) === userName);
+  if (!user) throw new CommandError(`unknown user ${userName}`);
+  const primaryGid = Number(user.fields[PASSWD_GID_FIELD]);
+  return { uid: user.id, groups: [...new Set([primaryGid, ...findMemberGroups(files, user.name)])] };
+}
+
+/** Formats an ID as `0(root)`, or as only the number if it has no name. */
+function formatIdAndName(accounts: AccountList, accountId: number): string {
+  const name = lookUpName(accounts, accountId);
+  return name === undefined ? String(accountId) : `${accountId}(${name})`;
+}
+
 function formatIdentity(process: Process, args: readonly string[]): string {
   const options = readOptions(args, "u,user g,group G,groups n,name r,real");
   const { files } = process;
   process.trace?.onUserRead();
   const users = readUsers(files);
   const groups = readGroups(files);
+
   const [userName] = options.rest;
-  const namedUser =
-    users.find(({ name }) => name === userName) ?? users.find((account) => String(account.id) === userName);
-  if (userName !== undefined && !namedUser) throw new CommandError(`unknown user ${userName}`);
-  const primaryGid = namedUser ? Number(namedUser.fields[PASSWD_GID_FIELD]) : files.user.gid;
-  const extraGroups = namedUser ? findMemberGroups(files, namedUser.name) : files.user.groups;
-  // the process's own groups are sorted; another user's keep the order of /etc/group
-  const supplementary = namedUser ? extraGroups : [...extraGroups].sort((a, b) => a - b);
-  const identity: UserGroups = {
-    uid: namedUser?.id ?? files.user.uid,
-    groups: [...new Set([primaryGid, ...supplementary])],
-  };
+  const isCurrentUser = userName === undefined;
+  const identity = isCurrentUser ? currentIdentity(process) : lookUpIdentity(process, users, userName);
+  const [primaryGid] = identity.groups;
   // For the current user, busybox sorts all groups by ID instead of listing the primary group first.
-  const displayedGroups = namedUser || isGnu(files) ? identity.groups : [...identity.groups].sort((a, b) => a - b);
+  const displayedGroups = isCurrentUser && !isGnu(files) ? sortIds(identity.groups) : identity.groups;
+
   const selectors = ["u", "g", "G"].filter(options.has);
   if (selectors.length > 1 || (options.has("n") && selectors.length === 0))
     throw new UsageError("cannot print only names or real IDs in default format");
-  const formatNameOrId = (accounts: typeof users, accountId: number): string => {
+
+  const formatNameOrId = (accounts: AccountList, accountId: number): string => {
     const name = lookUpName(accounts, accountId);
     return options.has("n") ? (name ?? String(accountId)) : String(accountId);
   };
-  const formatIdAndName = (accounts: typeof users, accountId: number): string =>
-    `${accountId}${lookUpName(accounts, accountId) === undefined ? "" : `(${lookUpName(accounts, accountId)})`}`;
   if (options.has("u")) return `${formatNameOrId(users, identity.uid)}\n`;
   if (options.has("g")) return `${formatNameOrId(groups, primaryGid)}\n`;
   if (options.has("G")) return `${identity.groups.map((group) => formatNameOrId(groups, group)).join(" ")}\n`;
+
   const groupList = displayedGroups.map((group) => formatIdAndName(groups, group)).join(",");
   return `uid=${formatIdAndName(users, identity.uid)} gid=${formatIdAndName(groups, primaryGid)} groups=${groupList}\n`;
 }

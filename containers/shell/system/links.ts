@@ -32,7 +32,8 @@ const notFoundMessage = (name: string): string => `can't find device '${name}'`;
 
 function addLink(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
   const typeIndex = words.indexOf("type");
-  const [name = "", type = ""] = [words[0] === "name" ? words[1] : words[0], typeIndex < 0 ? "" : words[typeIndex + 1]];
+  const name = (words[0] === "name" ? words[1] : words[0]) ?? "";
+  const type = typeIndex < 0 ? "" : (words[typeIndex + 1] ?? "");
   if (BUILT_IN_LINKS.includes(name) || links.has(name)) return netlinkError("File exists");
   if (!Object.hasOwn(TYPES, type)) return netlinkError("Operation not supported");
   const index = Math.max(BUILT_IN_LINKS.length, ...[...links.values()].map((link) => link.index)) + 1;
@@ -49,14 +50,20 @@ function setLink(links: Map<string, NetworkLink>, words: readonly string[]): str
   return undefined;
 }
 
+function deleteLink(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
+  const name = (words[0] === "dev" ? words[1] : words[0]) ?? "";
+  const wasDeleted = links.delete(name);
+  if (wasDeleted) return undefined;
+  return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : notFoundMessage(name);
+}
+
 /** Runs `ip link add`, `del` or `set`. Returns an error message on failure. */
 export function changeLinks(process: Process, command: string, words: readonly string[]): string | undefined {
   if (!hasCapability(process, "NET_ADMIN")) return netlinkError("Operation not permitted");
   const { links } = process.machine.network;
+  // The commands may be abbreviated.
   if (/^a(dd?)?$/.test(command)) return addLink(links, words);
   if (/^set?$/.test(command)) return setLink(links, words);
-  if (!/^d(el(ete)?)?$/.test(command)) return netlinkError("Operation not supported");
-  const name = (words[0] === "dev" ? words[1] : words[0]) ?? "";
-  if (links.delete(name)) return undefined;
-  return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : notFoundMessage(name);
+  if (/^d(el(ete)?)?$/.test(command)) return deleteLink(links, words);
+  return netlinkError("Operation not supported");
 }

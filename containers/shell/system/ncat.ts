@@ -25,6 +25,7 @@ export const ncat: Program = withErrorReporting(async (process) => {
     const port = parsePort(options.value("p") ?? options.rest.at(-1) ?? DEFAULT_PORT);
     return listen(process, options, port, connectionCommand(options), `Ncat: Listening on 0.0.0.0:${port}`);
   }
+
   const [host = "", port = DEFAULT_PORT] = options.rest;
   let connection: ClientConnection;
   try {
@@ -40,6 +41,7 @@ export const ncat: Program = withErrorReporting(async (process) => {
     }
     throw error;
   }
+
   if (options.has("recv-only")) {
     for await (const bytes of readChunks(connection.input)) await stdout.write(bytes);
     connection.end();

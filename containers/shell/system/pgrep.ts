@@ -13,6 +13,7 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
   const [pattern] = options.rest;
   if (pattern === undefined && !options.has("u") && !options.has("P"))
     throw new UsageError("no matching criteria specified");
+
   const regex = new Regex(toBinaryString(pattern ?? ""), {
     extended: true,
     whole: options.has("x") ? "text" : undefined,
@@ -26,6 +27,8 @@ function findProcesses(process: Process, options: CommandOptions): readonly Proc
   const matching = process.machine
     .processes()
     .filter((info) => info.pid !== process.pid && (options.has("v") ? !matches(info) : matches(info)));
+
+  // -n selects only the newest process, and -o only the oldest.
   if (options.has("n")) return matching.slice(-1);
   return options.has("o") ? matching.slice(0, 1) : matching;
 }

@@ -17,16 +17,13 @@ const MAX_SLEEP_MS = 3.15e11;
 export const sleep: Program = async (process) => {
   const words = process.args.slice(1).filter((word) => word !== "--");
   if (words.length === 0) throw new UsageError("missing operand");
-  await process.sleep(
-    Math.min(
-      words.map(parseDuration).reduce((sum, ms) => sum + ms, 0),
-      MAX_SLEEP_MS,
-    ),
-  );
+  const totalMs = words.map(parseDuration).reduce((sum, ms) => sum + ms, 0);
+  await process.sleep(Math.min(totalMs, MAX_SLEEP_MS));
   return 0;
 };
 
 export const usleep: Program = async (process) => {
+  // The argument is in microseconds, but `parseDuration` reads it as seconds.
   await process.sleep(parseDuration(process.args[1] ?? "") / 1e6);
   return 0;
 };

@@ -13,7 +13,7 @@ interface Account extends ProcessUser {
 export function findAccount({ files }: Process, name: string): Account | undefined {
   const fields = readUsers(files).find((account) => account.name === name)?.fields;
   if (!fields) return undefined;
-  const [, , uid, gid, , home = "/", shell = ""] = fields;
+  const [_name, _password, uid, gid, _comment, home = "/", shell = ""] = fields;
   return {
     name,
     uid: Number(uid),
@@ -42,6 +42,7 @@ export const su: Program = async (process) => {
   const options = readOptions(args, "c,command: s,shell: l,login m,p,preserve-environment");
   if (process.files.user.uid !== 0)
     throw new CommandError(isGnu(process.files) ? "Authentication failure" : "must be suid to work properly");
+
   const [name = "root", ...rest] = options.rest;
   const account = findAccount(process, name);
   if (!account)
@@ -50,6 +51,7 @@ export const su: Program = async (process) => {
         ? `user ${name} does not exist or the user entry does not contain all the required fields`
         : `unknown user ${name}`,
     );
+
   const shell = options.value("s") ?? account.shell;
   const userEnv = { HOME: account.home, SHELL: shell, ...(account.uid === 0 ? {} : { USER: name, LOGNAME: name }) };
   const isLoginShell = isLogin || options.has("l");
@@ -57,10 +59,9 @@ export const su: Program = async (process) => {
     ? [...process.env].filter(([variable]) => variable === "TERM" || variable === "PATH")
     : [...process.env];
   const env = new Map([...inheritedEnv, ...(options.has("m") ? [] : Object.entries(userEnv))]);
+
   const command = options.value("c");
-  const child = runAs(process, account, [shell, ...(command === undefined ? [] : ["-c", command]), ...rest], {
-    env,
-    folder: isLoginShell ? account.home : "",
-  });
+  const shellArgs = command === undefined ? [shell, ...rest] : [shell, "-c", command, ...rest];
+  const child = runAs(process, account, shellArgs, { env, folder: isLoginShell ? account.home : "" });
   return process.until(child.exited);
 };

@@ -13,6 +13,7 @@ export class KeyReader {
   constructor(
     private readonly process: Process,
     private readonly source: ByteSource,
+    /** Whether ESC followed by a key is read as Alt with that key. */
     private readonly hasAlt = true,
   ) {}
 
@@ -55,19 +56,18 @@ export class KeyReader {
   async waitUnlessInterrupted<T>(promise: Promise<T>): Promise<T | undefined> {
     const cancels: (() => void)[] = [];
     const interrupted = new Promise<undefined>((resolve) => {
-      const readMore = (): void => {
-        const onInput = (bytes: Uint8Array | undefined): void => {
-          // The end of input counts as an interrupt too.
-          const interruptIndex = bytes?.indexOf(CTRL_C) ?? 0;
-          if (bytes)
-            this.buffered =
-              interruptIndex < 0 ? Buffer.concat([this.buffered, bytes]) : bytes.subarray(interruptIndex + 1);
-          if (interruptIndex < 0) readMore();
-          else resolve(undefined);
-        };
-        cancels.push(this.source.read(onInput));
+      const onInput = (bytes: Uint8Array | undefined): void => {
+        if (!bytes) {
+          resolve(undefined);
+        } else if (bytes.includes(CTRL_C)) {
+          this.buffered = bytes.subarray(bytes.indexOf(CTRL_C) + 1);
+          resolve(undefined);
+        } else {
+          this.buffered = Buffer.concat([this.buffered, bytes]);
+          cancels.push(this.source.read(onInput));
+        }
       };
-      readMore();
+      cancels.push(this.source.read(onInput));
     });
     // After ^C nothing awaits `promise`, so keep a late rejection from being reported as unhandled.
     promise.catch(() => {});

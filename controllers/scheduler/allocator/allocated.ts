@@ -11,20 +11,25 @@ export const deviceId = (driver: string, pool: string, device: string): string =
 
 /** The consumed capacity of a device that several claims share. */
 export class SharedDevice {
+  /** The number of allocations that share the device. */
   private shares = 0;
+  /** The consumed amount of each capacity, by capacity name. */
   private readonly used = new Map<string, Quantity>();
 
   get isUnused(): boolean {
     return this.shares === 0;
   }
+
   usedOf(capacity: string): Quantity | undefined {
     return this.used.get(capacity);
   }
+
   add(consumed: Readonly<Record<string, string>>): void {
     this.shares++;
     for (const [name, amount] of Object.entries(consumed))
       this.used.set(name, addQuantity(this.used.get(name) ?? "0", parseQuantity(amount)));
   }
+
   remove(consumed: Readonly<Record<string, string>>): void {
     this.shares--;
     for (const [name, amount] of Object.entries(consumed))
@@ -39,11 +44,13 @@ export class SharedDevices {
   get(id: string): SharedDevice | undefined {
     return this.devices.get(id);
   }
+
   add(id: string, consumed: Readonly<Record<string, string>>): void {
     const device = this.devices.get(id) ?? new SharedDevice();
     device.add(consumed);
     this.devices.set(id, device);
   }
+
   remove(id: string, consumed: Readonly<Record<string, string>>): void {
     const device = this.devices.get(id);
     device?.remove(consumed);
@@ -71,6 +78,8 @@ export class AllocatedDevices {
   isTaken(id: string): boolean {
     return this.holderCountByDevice.has(id);
   }
+
+  /** Returns the usage of a shared device, or undefined if no claim has a share of it. */
   sharesOf(id: string): SharedDevice | undefined {
     return this.shared.get(id);
   }

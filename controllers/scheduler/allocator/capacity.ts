@@ -23,6 +23,10 @@ function roundUp(wanted: string, { min = "0", step }: CapacityRequestPolicyRange
   return formatQuantity({ unscaled: BigInt(amount), scale: 0, format: "BinarySI" });
 }
 
+/**
+ * Returns the amount that a request consumes, rounded up as the device's policy requires. A request without an amount
+ * gets the policy's default, or else the whole capacity.
+ */
 function consumedAmount(wanted: string | undefined, { value, requestPolicy }: DeviceCapacity): string {
   if (wanted === undefined) return requestPolicy?.default ?? value;
   if (requestPolicy?.validRange?.min !== undefined) return roundUp(wanted, requestPolicy.validRange);
@@ -34,12 +38,11 @@ function violatesPolicy(
   { default: defaultValue, validRange, validValues }: CapacityRequestPolicy,
 ): boolean {
   if (defaultValue !== undefined && compareQuantity(amount, defaultValue) === 0) return false;
-  if (!validRange)
-    return (
-      validValues !== undefined &&
-      validValues.length > 0 &&
-      !validValues.some((valid) => compareQuantity(amount, valid) === 0)
-    );
+  if (!validRange) {
+    if (validValues === undefined || validValues.length === 0) return false;
+    return !validValues.some((valid) => compareQuantity(amount, valid) === 0);
+  }
+
   const { min = "0", max, step } = validRange;
   if (max !== undefined && compareQuantity(amount, max) > 0) return true;
   return step !== undefined && (quantityValue(amount) - quantityValue(min)) % quantityValue(step) !== 0;
@@ -57,6 +60,7 @@ export function consumedCapacity(
   const { capacity = {} } = device;
   const requests = wanted?.requests ?? {};
   if (Object.keys(requests).some((name) => capacity[name] === undefined)) return undefined;
+
   const result: Record<string, string> = {};
   for (const [name, deviceCapacity] of Object.entries(capacity)) {
     const amount = consumedAmount(requests[name], deviceCapacity);

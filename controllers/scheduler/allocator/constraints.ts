@@ -13,6 +13,8 @@ function serializeAttribute({ device, pool }: DeviceCandidate, name: string): st
   const attribute: DeviceAttribute | undefined =
     device.attributes?.[name] ?? (domain === pool.driver && id ? device.attributes?.[id] : undefined);
   if (!attribute) return undefined;
+
+  // An attribute sets exactly one of its typed fields, such as `int` or `string`.
   const field = Object.entries(attribute).find(([, fieldValue]) => fieldValue !== undefined);
   if (!field) return undefined;
   const [type, value] = field;
@@ -20,10 +22,11 @@ function serializeAttribute({ device, pool }: DeviceCandidate, name: string): st
 }
 
 /**
- * Tracks one constraint while the search adds and removes devices. A device that violates it is rejected at once,
- * because adding further devices could not undo the violation.
+ * Tracks one constraint while the allocator adds and removes devices. A device that violates the constraint is rejected
+ * at once, because adding further devices could not undo the violation.
  */
 export class ConstraintState {
+  /** The value of the constrained attribute for each device added so far. */
   private readonly values: string[] = [];
 
   constructor(private readonly constraint: DeviceConstraint) {}
@@ -39,6 +42,7 @@ export class ConstraintState {
     const { matchAttribute, distinctAttribute = "" } = this.constraint;
     const value = serializeAttribute(candidate, matchAttribute ?? distinctAttribute);
     if (value === undefined) return false;
+    // `matchAttribute` requires all values to be equal, and `distinctAttribute` requires them all to differ.
     const isViolated =
       matchAttribute !== undefined ? this.values.some((other) => other !== value) : this.values.includes(value);
     if (isViolated) return false;

@@ -18,10 +18,14 @@ export class PoolCounters {
   private readonly remaining = new Map<string, Quantity>();
 
   constructor({ driver, name: poolName, slices }: DevicePool, allocated: AllocatedDevices) {
-    for (const { spec } of slices)
-      for (const { name: set, counters = {} } of spec.sharedCounters ?? [])
-        for (const [name, { value }] of Object.entries(counters))
-          this.remaining.set(`${set}/${name}`, parseQuantity(value));
+    const counterSets = slices.flatMap(({ spec }) => spec.sharedCounters ?? []);
+    for (const { name: set, counters = {} } of counterSets) {
+      for (const [name, { value }] of Object.entries(counters)) {
+        this.remaining.set(`${set}/${name}`, parseQuantity(value));
+      }
+    }
+
+    // Subtract what the already allocated devices consume.
     for (const device of slices.flatMap(({ spec }) => spec.devices ?? [])) {
       const id = deviceId(driver, poolName, device.name);
       if (allocated.isTaken(id) || allocated.sharesOf(id)) this.adjust(device, subQuantity);
@@ -34,23 +38,26 @@ export class PoolCounters {
    */
   tryConsume(device: Device): boolean {
     this.adjust(device, subQuantity);
-    for (const left of this.remaining.values())
+    for (const left of this.remaining.values()) {
       if (signQuantity(left) < 0) {
         this.release(device);
         return false;
       }
+    }
     return true;
   }
+
   release(device: Device): void {
     this.adjust(device, addQuantity);
   }
 
   private adjust(device: Device, operation: (left: Quantity, amount: string) => Quantity): void {
-    for (const { counterSet, counters = {} } of device.consumesCounters ?? [])
+    for (const { counterSet, counters = {} } of device.consumesCounters ?? []) {
       for (const [name, { value }] of Object.entries(counters)) {
         const key = `${counterSet}/${name}`;
         const left = this.remaining.get(key);
         if (left) this.remaining.set(key, operation(left, value));
       }
+    }
   }
 }

@@ -9,6 +9,7 @@ import { DeviceSearch, type DeviceSearchInput, type SearchBudget } from "./searc
 /** The cluster state that the device allocator reads. */
 export interface DeviceAllocatorInput extends DeviceSearchInput {
   readonly slices: SliceLister;
+  /** Generates the ID for a share of a device. */
   newId(): string;
 }
 
@@ -24,7 +25,8 @@ export function allocateDevices(
 ): readonly AllocationResult[] | string {
   const pools = gatherPools(node, input.slices);
   const search = new DeviceSearch(node.name, pools, claims, input, budget);
-  if (search.run()) return search.claims.map((claim) => buildAllocation(claim, node.name, input.newId));
+  const hasSolution = search.run();
+  if (hasSolution) return search.claims.map((claim) => buildAllocation(claim, node.name, input.newId));
   return pools.some(({ state }) => state === "invalid")
     ? "invalid resource pools were encountered"
     : "cannot allocate all claims";

@@ -12,7 +12,9 @@ export const MAX_DEVICES = 32;
 /** An error in a claim, class or slice that aborts the scheduling cycle. The message is upstream's. */
 export class AllocationError extends Error {}
 
-/** One way to satisfy a request: the request itself, or one of its `firstAvailable`. */
+/**
+ * One way to satisfy a device request: its `exactly` field, or one of the alternatives in its `firstAvailable` list.
+ */
 export interface RequestOption {
   /** The name in allocation results: `gpu`, or `gpu/large` for a subrequest. */
   readonly name: string;

@@ -79,7 +79,7 @@ export const CLAIM_AS_SOURCE_PROTECTION = `${PREFIX}/pvc-as-source-protection`;
 export const BEING_DELETED = `${PREFIX}/volumesnapshot-being-deleted`;
 
 /** Whether the VolumeSnapshotContent refers to this VolumeSnapshot, by name, namespace and UID. */
-export const isContentOf = (
-  { spec: { volumeSnapshotRef: to } }: VolumeSnapshotContent,
-  { metadata }: VolumeSnapshot,
-): boolean => to.name === metadata.name && to.namespace === metadata.namespace && to.uid === metadata.uid;
+export function isContentOf(content: VolumeSnapshotContent, { metadata }: VolumeSnapshot): boolean {
+  const { name, namespace, uid } = content.spec.volumeSnapshotRef;
+  return name === metadata.name && namespace === metadata.namespace && uid === metadata.uid;
+}

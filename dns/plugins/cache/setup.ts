@@ -4,6 +4,21 @@ import type { PluginSetup, SetupContext } from "../../plugin.js";
 import { cacheOptions } from "./options.js";
 import { type CacheCounters, cache } from "./serve.js";
 
+/** Looks up a metric series on first use and then reuses it, because the lookup takes longer than answering a query. */
+function lazySeries(lookUp: () => Counter): () => Counter {
+  let series: Counter | undefined;
+  return () => {
+    series ??= lookUp();
+    return series;
+  };
+}
+
+/** Creates one value for the cache of successful answers, and one for the cache of denials. */
+const perCacheType = <T>(create: (type: "success" | "denial") => T): Readonly<Record<"success" | "denial", T>> => ({
+  success: create("success"),
+  denial: create("denial"),
+});
+
 /** Creates the cache's metric counters, with the same names as in CoreDNS. Source: plugin/cache/metrics.go. */
 function createCounters({ metrics, server }: SetupContext, zones: readonly string[]): CacheCounters {
   const labels = { server, zones: zones.map((zone) => `${zone}.`).join(","), view: "" };
@@ -13,31 +28,24 @@ function createCounters({ metrics, server }: SetupContext, zones: readonly strin
     zones: labels.zones,
     view: "",
   });
-  /**
-   * Looks up a metric series on first use and then reuses it, because the lookup takes longer than answering a query.
-   */
-  const lazily = (create: () => Counter): (() => Counter) => {
-    let series: Counter | undefined;
-    return () => (series ??= create());
-  };
+  /** Returns a function that increments a counter. */
   const counter = (
     name: string,
     help: string,
     seriesLabels: Readonly<Record<string, string>> = labels,
   ): (() => void) => {
-    const series = lazily(() => metrics.counter(`coredns_cache_${name}_total`, help, seriesLabels));
+    const series = lazySeries(() => metrics.counter(`coredns_cache_${name}_total`, help, seriesLabels));
     return () => {
       series().value++;
     };
   };
-  const perCacheType = <T>(create: (type: "success" | "denial") => T): Readonly<Record<"success" | "denial", T>> => ({
-    success: create("success"),
-    denial: create("denial"),
-  });
+
   const hits = perCacheType((type) => counter("hits", "The count of cache hits.", labelsWithType(type)));
   const evictions = perCacheType((type) => counter("evictions", "The count of cache evictions.", labelsWithType(type)));
   const entries = perCacheType((type) =>
-    lazily(() => metrics.gauge("coredns_cache_entries", "The number of elements in the cache.", labelsWithType(type))),
+    lazySeries(() =>
+      metrics.gauge("coredns_cache_entries", "The number of elements in the cache.", labelsWithType(type)),
+    ),
   );
   return {
     requests: counter("requests", "The count of cache requests."),

@@ -6,8 +6,9 @@ export interface DnsCacheItem {
   readonly storedAt: number;
   /** The answer's TTL when it was cached, in seconds. */
   readonly ttl: number;
-  /** The number of recent queries for this answer. `lastHitAt` is the time of the latest one, in milliseconds. */
+  /** The number of recent queries for this answer. */
   hits: number;
+  /** The time of the latest query, in milliseconds. */
   lastHitAt: number;
   /** Whether a background refresh of this answer is in progress. */
   refreshing: boolean;
@@ -42,12 +43,16 @@ export class DnsCache {
 
   /** Stores an item. Returns true if another item was evicted. */
   put(key: string, item: DnsCacheItem): boolean {
-    const full = this.#items.size >= this.capacity && !this.#items.has(key);
-    const [oldest] = full ? this.#items.keys() : [];
-    if (oldest !== undefined) this.#items.delete(oldest);
+    const needsEviction = this.#items.size >= this.capacity && !this.#items.has(key);
+    if (needsEviction) {
+      const [oldestKey] = this.#items.keys();
+      this.#items.delete(oldestKey);
+    }
+
+    // Delete the key first, so that a replaced item moves to the end of the eviction order.
     this.#items.delete(key);
     this.#items.set(key, item);
-    return full;
+    return needsEviction;
   }
 
   delete(key: string): void {

@@ -21,6 +21,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
   const counts = consolidations.map(() => 0);
   const pendingFlushes = new Map<number, () => void>();
 
+  /** Ends a rule's period, and logs how many errors it had. */
   const flush = (ruleIndex: number): void => {
     const count = counts[ruleIndex];
     counts[ruleIndex] = 0;
@@ -29,14 +30,18 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
     if (count > 1 || !showFirst)
       print(level, `plugin/errors: ${count} errors like '${patternText}' occurred in last ${period.text}`);
   };
-  /** Counts an error for a `consolidate` rule. Returns true if its log line is suppressed. */
-  const countAndSuppress = (ruleIndex: number): boolean => {
+
+  /**
+   * Counts an error for a `consolidate` rule. The first error starts the rule's period, and is the only one that may be
+   * logged.
+   */
+  const consolidate = (ruleIndex: number, line: string): void => {
     counts[ruleIndex]++;
-    if (counts[ruleIndex] > 1) return true;
-    const { period, showFirst } = consolidations[ruleIndex];
+    if (counts[ruleIndex] > 1) return;
+    const { period, showFirst, level } = consolidations[ruleIndex];
     const flushNow = schedule(() => flush(ruleIndex), period.ms);
     pendingFlushes.set(ruleIndex, flushNow);
-    return !showFirst;
+    if (showFirst) print(level, line);
   };
 
   return {
@@ -45,13 +50,12 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
       mapAnswer(next(request), (answer) => {
         const { error, rcode } = answer;
         if (error === undefined) return answer;
+
+        const line = `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`;
         const ruleIndex = consolidations.findIndex(({ pattern }) => pattern.test(error));
-        if (ruleIndex < 0 || !countAndSuppress(ruleIndex)) {
-          print(
-            ruleIndex < 0 ? "error" : consolidations[ruleIndex].level,
-            `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`,
-          );
-        }
+        if (ruleIndex < 0) print("error", line);
+        else consolidate(ruleIndex, line);
+
         // Bypass the response cache, so that every failure is logged.
         return preventCaching(answer);
       }),

@@ -14,6 +14,7 @@ function parseConsolidation(property: CorefileDirective): Consolidation {
   const ms = parseDurationArg(duration, line);
   if (patternText.length > MAX_PATTERN_LENGTH)
     throw new CorefileError(line, `regex pattern too long: ${patternText.length} > ${MAX_PATTERN_LENGTH}`);
+
   let level: DnsLogLevel | undefined;
   let showFirst = false;
   for (const option of options) {
@@ -24,6 +25,7 @@ function parseConsolidation(property: CorefileDirective): Consolidation {
     } else if (option === "show_first") showFirst = true;
     else throw new CorefileError(line, `unknown option in consolidate: ${option}`);
   }
+
   return {
     pattern: compileGoRegexp(patternText, line),
     patternText,

@@ -64,6 +64,8 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
       close: () => socket.destroy(),
     };
     const timer = setTimeout(() => socket.destroy(new Error("i/o timeout")), timeout);
+
+    // Node emits `close` after `error`, so an error is saved here and reported from the `close` handler.
     let failure: Error | undefined;
     let opened = false;
     socket.on("connect", () => {

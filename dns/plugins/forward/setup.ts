@@ -17,6 +17,9 @@ function createCounters(
   to: string,
 ): UpstreamCounters & { failed(): void; observe(rcode: number, seconds: number): void } {
   const labels = { proxy_name: "forward", to };
+  const increment = (name: string, help: string, seriesLabels: Readonly<Record<string, string>>): void => {
+    metrics.counter(name, help, seriesLabels).value++;
+  };
   return {
     observe: (rcode, seconds) =>
       metrics
@@ -26,29 +29,17 @@ function createCounters(
         })
         .observe(seconds),
     hit: (proto) =>
-      void metrics.counter(
-        "coredns_proxy_conn_cache_hits_total",
-        `${CONNECTION_CACHE_HELP} hits per upstream and protocol.`,
-        {
-          ...labels,
-          proto,
-        },
-      ).value++,
+      increment("coredns_proxy_conn_cache_hits_total", `${CONNECTION_CACHE_HELP} hits per upstream and protocol.`, {
+        ...labels,
+        proto,
+      }),
     miss: (proto) =>
-      void metrics.counter(
-        "coredns_proxy_conn_cache_misses_total",
-        `${CONNECTION_CACHE_HELP} misses per upstream and protocol.`,
-        {
-          ...labels,
-          proto,
-        },
-      ).value++,
+      increment("coredns_proxy_conn_cache_misses_total", `${CONNECTION_CACHE_HELP} misses per upstream and protocol.`, {
+        ...labels,
+        proto,
+      }),
     failed: () =>
-      void metrics.counter(
-        "coredns_proxy_healthcheck_failures_total",
-        "Counter of the number of failed healthchecks.",
-        labels,
-      ).value++,
+      increment("coredns_proxy_healthcheck_failures_total", "Counter of the number of failed healthchecks.", labels),
   };
 }
 

@@ -6,7 +6,7 @@ import { pagePlugin, webAddress } from "../web.js";
 
 const DEFAULT_ADDRESS = ":8080";
 
-/** Checks the duration of `lameduck`, which has no effect here. */
+/** Validates the `lameduck` property, which mockube accepts but ignores. */
 function checkLameduck(property: CorefileDirective): void {
   if (property.name !== "lameduck") throw new CorefileError(property.line, `unknown property '${property.name}'`);
   const [text] = expectArgs(property, 1);

@@ -4,10 +4,9 @@ import { type DnsAddress, formatAddress, parseAddress } from "../../wire/address
 /** The maximum length of a name in the file, in bytes. */
 const MAX_NAME_BYTES = 1024;
 
-/**
- * The content of a hosts file: addresses by name (`*.` before a name is a wildcard), and names by address. Immutable.
- */
+/** The parsed content of a hosts file. */
 export interface Table {
+  /** The addresses for each host name. A name that starts with `*.` is a wildcard. */
   readonly addresses: ReadonlyMap<string, readonly DnsAddress[]>;
   /** The host names for each IP address, keyed by the address's canonical text. */
   readonly names: ReadonlyMap<string, readonly string[]>;
@@ -47,7 +46,8 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
 }
 
 /**
- * Replaces a name's first label, which ends at the first unescaped dot, with `*`. Undefined for a name with one label.
+ * Turns `a.example.com` into `*.example.com`. An escaped dot does not end the first label. Returns undefined for a name
+ * with only one label.
  */
 const wildcardOf = (name: string): string | undefined =>
   /^(?:\\.|[^.\\])+\./s.test(name) ? name.replace(/^(?:\\.|[^.\\])+/s, "*") : undefined;

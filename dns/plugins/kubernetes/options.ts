@@ -9,6 +9,7 @@ export interface KubernetesOptions extends AnswerOptions {
   readonly namespaces: ReadonlySet<string>;
   /** Selects the visible services, slices and pods. */
   readonly labels: ((labels: ZoneLabels) => boolean) | undefined;
+  /** Selects the visible namespaces (`namespace_labels`). */
   readonly namespaceLabels: ((labels: ZoneLabels) => boolean) | undefined;
   /** Whether all endpoints are hidden (`noendpoints`). */
   readonly noEndpoints: boolean;

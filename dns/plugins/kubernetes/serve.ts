@@ -11,8 +11,10 @@ function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): Readonly
   const found = new Map<number, string>();
   if (type !== TYPE.A && type !== TYPE.AAAA) return found;
   for (const [i, { data }] of answers.entries()) {
-    if (data.type === TYPE.CNAME && answers[i + 1]?.name.toLowerCase() !== data.target.toLowerCase())
-      found.set(i, data.target);
+    if (data.type !== TYPE.CNAME) continue;
+    // If the zone knows the target, the target's records directly follow the CNAME.
+    const isResolved = answers[i + 1]?.name.toLowerCase() === data.target.toLowerCase();
+    if (!isResolved) found.set(i, data.target);
   }
   return found;
 }
@@ -29,14 +31,19 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
     found: DnsAnswer,
     targets: ReadonlyMap<number, string>,
   ): DnsAnswer | Promise<DnsAnswer> => {
-    const indexes = [...targets.keys()];
+    const cnameIndexes = [...targets.keys()];
     const merge = (resolved: readonly DnsAnswer[]): DnsAnswer => ({
       ...found,
-      answers: found.answers.flatMap((record, i) => [record, ...(resolved[indexes.indexOf(i)]?.answers ?? [])]),
+      answers: found.answers.flatMap((record, i) => {
+        if (!targets.has(i)) return [record];
+        return [record, ...resolved[cnameIndexes.indexOf(i)].answers];
+      }),
       tc: resolved.some(({ tc }) => tc),
       fixed: found.fixed && resolved.every(({ fixed }) => fixed),
     });
+
     const results = Array.from(targets.values(), (target) => context.resolve(nestedRequest(request, target)));
+    // Stay synchronous unless one of the lookups is asynchronous.
     return results.some((result) => result instanceof Promise)
       ? Promise.all(results).then(merge)
       : merge(results as readonly DnsAnswer[]);
@@ -48,7 +55,7 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
       if (!found) return next(request);
       if (found.rcode === RCODE.NXDOMAIN) {
         if (options.fallthrough.some((zone) => isInZone(request.name, zone))) return next(request);
-        // Before the initial sync, NXDOMAIN could be wrong.
+        // Until the initial sync has finished, the name may exist without being known yet.
         if (!view.synced) return { ...found, rcode: RCODE.SERVFAIL, by: "kubernetes" };
       }
       const answer: DnsAnswer = { ...found, fixed: true, by: "kubernetes" };

@@ -41,15 +41,19 @@ class FilteredZoneView implements ZoneView {
   }
 
   hasNamespace(name: string): boolean {
-    const labels = this.#exposesNamespace(name) ? this.zone.namespaceLabels(name) : undefined;
-    return labels !== undefined && (this.options.namespaceLabels?.(labels) ?? true);
+    if (!this.#exposesNamespace(name)) return false;
+    const labels = this.zone.namespaceLabels(name);
+    if (labels === undefined) return false;
+    return this.options.namespaceLabels?.(labels) ?? true;
   }
 
   service(namespace: string, name: string): ZoneService | undefined {
     const service = this.zone.service(namespace, name);
-    if (!service || (this.options.labels && !this.options.labels(service.labels))) return undefined;
-    const hasNoEndpoints = (): boolean => this.endpoints(namespace, name).length === 0;
-    return this.options.ignoreEmpty && service.kind === "ClusterIP" && hasNoEndpoints() ? undefined : service;
+    if (!service) return undefined;
+    const { labels: matchesLabels, ignoreEmpty } = this.options;
+    if (matchesLabels && !matchesLabels(service.labels)) return undefined;
+    if (ignoreEmpty && service.kind === "ClusterIP" && this.endpoints(namespace, name).length === 0) return undefined;
+    return service;
   }
 
   endpoints(namespace: string, service: string, host?: string): readonly ZoneEndpoint[] {

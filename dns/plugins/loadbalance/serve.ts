@@ -33,9 +33,8 @@ export function shuffleSection(records: readonly ResourceRecord[], random: () =>
 export const loadbalance = (): DnsPlugin => ({
   name: "loadbalance",
   serve: (request, next) =>
-    mapAnswer(next(request), (answer) =>
-      answer.rcode !== RCODE.NOERROR || request.question.type === TYPE.AXFR || request.question.type === TYPE.IXFR
-        ? answer
-        : { ...answer, shuffle: true },
-    ),
+    mapAnswer(next(request), (answer) => {
+      const isZoneTransfer = request.question.type === TYPE.AXFR || request.question.type === TYPE.IXFR;
+      return answer.rcode === RCODE.NOERROR && !isZoneTransfer ? { ...answer, shuffle: true } : answer;
+    }),
 });

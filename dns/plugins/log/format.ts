@@ -23,10 +23,13 @@ const MIN_SIZE = 512;
 /** Larger than any answer. */
 const NO_SIZE_LIMIT = 1 << 24;
 
+/** Lists the header flags that are set in the response, as in `qr,aa,rd`. */
 function formatFlags({ request, answer }: DnsLogEntry): string {
   const isStandardQuery = opcodeOf(request) === 0;
   const { aa, tc, ra, ad } = answer;
-  const [rd, cd] = [FLAG.rd, FLAG.cd].map((bit) => isStandardQuery && (request.flags & bit) !== 0);
+  // These two flags are copied from the query.
+  const rd = isStandardQuery && (request.flags & FLAG.rd) !== 0;
+  const cd = isStandardQuery && (request.flags & FLAG.cd) !== 0;
   const flags = Object.entries({ qr: true, aa, tc, rd, ra, ad, cd });
   return flags.flatMap(([name, isSet]) => (isSet ? [name] : [])).join(",");
 }

@@ -26,7 +26,8 @@ export function classifyAnswer(
   if (type === TYPE.AXFR || type === TYPE.IXFR) return "error";
   if (rcode === RCODE.NXDOMAIN) return answers.length > 0 ? "error" : "denial";
   if (rcode !== RCODE.NOERROR) return "error";
-  return answers.length === 0 && authorities.some(({ data }) => typeOf(data) === TYPE.SOA) ? "denial" : "success";
+  const isNoData = answers.length === 0 && authorities.some(({ data }) => typeOf(data) === TYPE.SOA);
+  return isNoData ? "denial" : "success";
 }
 
 /**

@@ -60,29 +60,38 @@ const isOptional = (field: MessageField): boolean =>
     field.type.k === "map" ||
     (field.type.k === "scalar" && field.type.name === "bytes"));
 
+const lowestSetBitIndex = (bits: number): number => 31 - Math.clz32(bits & -bits);
+const withoutLowestSetBit = (bits: number): number => bits & (bits - 1);
+
 /**
  * Creates a writer that visits only set or required fields. This speeds up types such as Volume, which sets one of
  * about 30 fields.
  */
 function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): Write {
+  // In the bit masks, bit `i` stands for `fields[i]`.
   let requiredMask = 0;
   const bitByName = new Map<string, number>();
-  for (const [i, field] of message.fields.entries())
+  for (const [i, field] of message.fields.entries()) {
     if (isOptional(field) && "jsonName" in field) bitByName.set(field.jsonName, 1 << i);
     else requiredMask |= 1 << i;
+  }
+
   return (writer, value) => {
     const values = (value ?? EMPTY_STRUCT) as EncodedFields;
     let pendingBits = requiredMask;
     for (const name in values) pendingBits |= bitByName.get(name) ?? 0;
-    // iterate from the lowest set bit, which gives field number order
-    for (; pendingBits !== 0; pendingBits &= pendingBits - 1)
-      fields[31 - Math.clz32(pendingBits & -pendingBits)](writer, values);
+    // Start at the lowest bit, because fields must be written in numeric order.
+    while (pendingBits !== 0) {
+      fields[lowestSetBitIndex(pendingBits)](writer, values);
+      pendingBits = withoutLowestSetBit(pendingBits);
+    }
   };
 }
 
 export function fieldWriter(field: MessageField): FieldWrite {
   const { number: fieldNumber } = field;
   if ("message" in field) {
+    // The fields of an embedded struct are inline in JSON, but form a nested message in protobuf.
     const writeContent = messageWriter(field.message);
     return (writer, values) => writeNested(writer, fieldNumber, writeContent, values);
   }

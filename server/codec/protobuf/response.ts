@@ -20,7 +20,7 @@ function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): B
   const { schema } = kind;
   const cached = messages.get(entry);
   if (cached?.schema === schema) return cached.bytes;
-  const bytes = encodeMessage(schema.name, decodeEntry(entry, kind), true);
+  const bytes = encodeMessage(schema.name, decodeEntry(entry, kind), /* isStored */ true);
   messages.set(entry, { schema, bytes });
   return bytes;
 }

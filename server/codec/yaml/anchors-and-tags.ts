@@ -12,45 +12,48 @@ function consume(cursor: YamlCursor, sticky: RegExp): string {
 }
 
 const WORD = /[\w-]*/y;
+const BLANKS = /[ \t]*/y;
+/** Matches the tag handles `!`, `!!` and `!name!`, and also `!name`, which is not a handle. */
+const POSSIBLE_HANDLE = /![\w-]*!?/y;
 
+/** Reads an anchor (`&name`) or an alias (`*name`). */
 export function readAnchor(cursor: YamlCursor, type: "alias" | "anchor"): YamlToken {
   cursor.offset++;
   const name = consume(cursor, WORD);
   const code = cursor.text.charCodeAt(cursor.offset);
-  if (name === "" || !(isBlankOrEnd(code) || "?:,]}%@`".includes(String.fromCharCode(code))))
-    cursor.fail("did not find expected alphabetic or numeric character");
+  const isTerminated = isBlankOrEnd(code) || "?:,]}%@`".includes(String.fromCharCode(code));
+  if (name === "" || !isTerminated) cursor.fail("did not find expected alphabetic or numeric character");
   return new YamlToken(type, cursor.line, name);
 }
 
 /** Reads a tag: `!name`, `!!name`, `!handle!name` or `!<whole>`. */
 export function readTag(cursor: YamlCursor): YamlToken {
   const { line, text } = cursor;
-  let handle = "";
-  let suffix: string;
-  if (text[cursor.offset + 1] === "<") {
-    cursor.offset += 2;
-    suffix = readUri(cursor, "");
-    if (text[cursor.offset] !== ">") cursor.fail("did not find the expected '>'");
-    cursor.offset++;
-  } else {
-    handle = consume(cursor, /![\w-]*!?/y);
-    if (handle.length > 1 && handle.endsWith("!")) suffix = readUri(cursor, "");
-    else {
-      suffix = readUri(cursor, handle);
-      handle = "!";
-      if (suffix === "") {
-        // A lone `!` has no handle.
-        handle = "";
-        suffix = "!";
-      }
-    }
-  }
+  const { handle, suffix } = readTagParts(cursor);
   if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace or line break");
   return new YamlToken("tag", line, handle, suffix);
 }
 
-/** Reads a tag's URI. `head` is the prefix that was already consumed as a possible handle. */
-function readUri(cursor: YamlCursor, head: string): string {
+function readTagParts(cursor: YamlCursor): { handle: string; suffix: string } {
+  const isVerbatim = cursor.text[cursor.offset + 1] === "<";
+  if (isVerbatim) {
+    cursor.offset += "!<".length;
+    const uri = readUri(cursor);
+    if (cursor.text[cursor.offset] !== ">") cursor.fail("did not find the expected '>'");
+    cursor.offset++;
+    return { handle: "", suffix: uri };
+  }
+
+  const head = consume(cursor, POSSIBLE_HANDLE);
+  if (head.length > 1 && head.endsWith("!")) return { handle: head, suffix: readUri(cursor) };
+
+  const suffix = readUri(cursor, head);
+  // A lone `!` has no handle.
+  return suffix === "" ? { handle: "", suffix: "!" } : { handle: "!", suffix };
+}
+
+/** Reads a tag's URI. `head` is text such as `!name` that the caller consumed while looking for a tag handle. */
+function readUri(cursor: YamlCursor, head = ""): string {
   let uri = head.slice(1);
   let found = head !== "";
   for (;;) {
@@ -99,7 +102,7 @@ export function readDirective(cursor: YamlCursor): YamlToken {
 }
 
 function readVersion(cursor: YamlCursor): string {
-  consume(cursor, /[ \t]*/y);
+  consume(cursor, BLANKS);
   const readNumber = (): number => {
     const digits = consume(cursor, /\d{0,3}/y);
     if (digits.length > 2) cursor.fail("found extremely long version number");
@@ -114,12 +117,13 @@ function readVersion(cursor: YamlCursor): string {
 
 function readTagDirective(cursor: YamlCursor, line: number): YamlToken {
   const { text } = cursor;
-  consume(cursor, /[ \t]*/y);
-  const handle = consume(cursor, /![\w-]*!?/y);
+  consume(cursor, BLANKS);
+  const handle = consume(cursor, POSSIBLE_HANDLE);
   if (handle === "" || (handle !== "!" && !handle.endsWith("!"))) cursor.fail("did not find expected '!'");
   if (!isBlank(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace");
-  consume(cursor, /[ \t]*/y);
-  const prefix = readUri(cursor, "");
+
+  consume(cursor, BLANKS);
+  const prefix = readUri(cursor);
   if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace or line break");
   return new YamlToken("tag prefix", line, handle, prefix);
 }

@@ -42,6 +42,7 @@ const MAX_ALIASED_TEXT_LENGTH = 16 * 1024 * 1024;
 
 const NO_ALIAS = -1;
 
+/** Builds a document's value incrementally. Call `step` until `done` is true, then read `value`. */
 export class YamlValues {
   value: unknown = null;
   done = false;
@@ -138,13 +139,17 @@ export class YamlValues {
     if (kind === "text") value = text;
     else if (kind === "plain") value = resolvePlain(text);
     else value = resolveTagged(nodes.name(node), text);
+
     const top = this.stack[this.stack.length - 1];
-    if (top?.mapping && !top.key) top.key = toYamlKey(value, text);
-    else if (typeof value !== "number" || Number.isFinite(value)) this.addValue(value);
-    else {
+    if (top?.mapping && !top.key) {
+      top.key = toYamlKey(value, text);
+      return;
+    }
+    if (typeof value === "number" && !Number.isFinite(value)) {
       const infinity = value > 0 ? "+Inf" : "-Inf";
       throw new DecodeError(`json: unsupported value: ${Number.isNaN(value) ? "NaN" : infinity}`);
     }
+    this.addValue(value);
   }
 
   /** Adds a finished value to the innermost open collection. If none is open, the value is the whole document. */
@@ -168,9 +173,9 @@ export class YamlValues {
   private close(value: unknown): void {
     const { alias } = this.stack.pop() as YamlCollection;
     if (alias !== NO_ALIAS) this.openAliases.delete(alias);
+    if (value === undefined) return;
     // A collection that is nested deeper than the limit is kept as JSON text, instead of as an object or array.
-    if (value !== undefined)
-      this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(serializeCollection(value)));
+    this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(serializeCollection(value)));
   }
 
   private isMergeKey(node: number): boolean {
@@ -205,8 +210,8 @@ export class YamlValues {
 }
 
 /**
- * Serializes a collection whose children are already serialized. V8 concatenates strings without copying, so depth adds
- * no cost.
+ * Serializes a collection whose nested collections are already JSON text. Repeating this at every level of a deep
+ * document is cheap, because V8 concatenates strings without copying them.
  */
 function serializeCollection(value: unknown): string {
   const isList = Array.isArray(value);

@@ -1,6 +1,7 @@
 /**
- * The precomputed SHA-512 of each OpenAPI v3 document. Clients first fetch the index, which lists every hash, and
- * rendering all documents to compute them would take as long as startup. Source: /openapi/v3 of kube-apiserver 1.36.3.
+ * The SHA-512 of each OpenAPI v3 document. Clients first fetch the index, which lists every hash. The hashes are
+ * precomputed, because rendering all documents for that request would take as long as starting the server.
+ * Source: /openapi/v3 of kube-apiserver 1.36.3.
  */
 export const HASHES: Readonly<Record<string, string>> = {
   ".well-known/openid-configuration":

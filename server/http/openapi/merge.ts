@@ -34,23 +34,24 @@ function filterByPrefix(
     parameters = {},
   } = spec as { paths?: OpenApiSection; definitions?: OpenApiSection; parameters?: OpenApiSection };
   const matchingPaths = Object.fromEntries(Object.entries(paths).filter(([path]) => path.startsWith(prefix)));
-  const used = { [DEFINITIONS]: {} as OpenApiSection, [PARAMETERS]: {} as OpenApiSection };
-  const pending: unknown[] = [matchingPaths];
-  const markUsed = (ref: string): string => {
-    for (const [refPrefix, section] of [
-      [DEFINITIONS, definitions],
-      [PARAMETERS, parameters],
-    ] as const) {
-      const name = ref.slice(refPrefix.length);
-      if (!ref.startsWith(refPrefix) || !section[name] || used[refPrefix][name]) continue;
-      used[refPrefix][name] = section[name];
-      pending.push(section[name]);
-    }
+
+  const usedDefinitions: OpenApiSection = {};
+  const usedParameters: OpenApiSection = {};
+  const unscanned: unknown[] = [matchingPaths];
+  const markUsed = (name: string, available: OpenApiSection, used: OpenApiSection): void => {
+    if (!available[name] || used[name]) return;
+    used[name] = available[name];
+    unscanned.push(available[name]);
+  };
+  const visitRef = (ref: string): string => {
+    if (ref.startsWith(DEFINITIONS)) markUsed(ref.slice(DEFINITIONS.length), definitions, usedDefinitions);
+    else if (ref.startsWith(PARAMETERS)) markUsed(ref.slice(PARAMETERS.length), parameters, usedParameters);
     return ref;
   };
+
   // `mapRefs` is used here only to visit the references. Its result is discarded.
-  while (pending.length > 0) mapRefs(pending.pop(), markUsed);
-  return { paths: matchingPaths, definitions: used[DEFINITIONS], parameters: used[PARAMETERS] };
+  while (unscanned.length > 0) mapRefs(unscanned.pop(), visitRef);
+  return { paths: matchingPaths, definitions: usedDefinitions, parameters: usedParameters };
 }
 
 const equalIgnoringKinds = (
@@ -67,9 +68,11 @@ function chooseNames(current: OpenApiSection, added: OpenApiSection): ReadonlyMa
   for (const [name, definition] of Object.entries(added)) {
     const isTaken = (newName: string): boolean =>
       current[newName] !== undefined && !equalIgnoringKinds(current[newName], definition);
-    let candidate = name;
-    for (let i = 2; isTaken(candidate) || (candidate !== name && added[candidate]); i++) candidate = `${name}_v${i}`;
-    if (candidate !== name) names.set(name, candidate);
+    if (!isTaken(name)) continue;
+
+    let version = 2;
+    while (isTaken(`${name}_v${version}`) || added[`${name}_v${version}`]) version++;
+    names.set(name, `${name}_v${version}`);
   }
   return names;
 }
@@ -109,11 +112,12 @@ export function mergeDocuments(local: OpenApiDocument, other: OpenApiDocument, p
     const name = names[refPrefix].get(ref.slice(refPrefix.length));
     return name === undefined ? ref : refPrefix + name;
   };
+  const hasParameters = Object.keys(parameters).length > 0 || Object.keys(incoming.parameters).length > 0;
   return {
     ...local,
     paths: { ...mapRefs(incoming.paths, renameRef), ...paths },
     definitions: mergeSection(definitions, mapRefs(incoming.definitions, renameRef), names[DEFINITIONS]),
-    ...(Object.keys(parameters).length + Object.keys(incoming.parameters).length > 0
+    ...(hasParameters
       ? { parameters: mergeSection(parameters, mapRefs(incoming.parameters, renameRef), names[PARAMETERS]) }
       : {}),
   };

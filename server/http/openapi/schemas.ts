@@ -59,8 +59,8 @@ const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
 };
 
 /**
- * The API groups that client-go's scheme lacks. Upstream builds the documents of custom resources from that scheme, so
- * they do not list these groups.
+ * The API groups that are not registered in client-go's scheme. Upstream builds the OpenAPI documents of custom
+ * resources from that scheme, and therefore omits these groups from those documents.
  */
 const SERVER_ONLY_GROUPS = new Set([
   "admission.k8s.io",
@@ -126,20 +126,23 @@ export class Schemas {
       });
       return;
     }
+
     const struct = this.text.struct?.(name) ?? structFact(name);
     if (!struct) throw new Error(`no schema facts of ${name}`);
     const doc: OpenApiDocument = {};
-    // register the definition before building its properties, because types may be recursive
+    // Register the definition before building its properties, because types may be recursive.
     this.definitions.set(name, doc);
     if (description) doc.description = description;
     doc.type = "object";
+
     const fields = struct.fields.filter((field) => !this.release.unknownFields[name]?.includes(field.name));
     const required = fields.filter((field) => field.required).map((field) => field.name);
     if (required.length) doc.required = required;
-    if (fields.length)
-      doc.properties = Object.fromEntries(
-        fields.sort((a, b) => (a.name < b.name ? -1 : 1)).map((field) => [field.name, this.buildProperty(name, field)]),
-      );
+    if (fields.length) {
+      fields.sort((a, b) => (a.name < b.name ? -1 : 1));
+      doc.properties = Object.fromEntries(fields.map((field) => [field.name, this.buildProperty(name, field)]));
+    }
+
     const gvk = this.groupVersionKinds(name, struct);
     if (gvk) doc["x-kubernetes-group-version-kind"] = gvk;
     if (struct.mapType) doc["x-kubernetes-map-type"] = struct.mapType;
@@ -147,8 +150,8 @@ export class Schemas {
   }
 
   /**
-   * Returns a definition's x-kubernetes-group-version-kind. For `COMMON_KINDS`, it depends on the document's scope.
-   * Source: apiserver pkg/server/routes filterScopedGVKs, for the kinds that every group version has.
+   * Returns a definition's x-kubernetes-group-version-kind. Some kinds, such as DeleteOptions, exist in every group
+   * version. For those, the list depends on the document's scope. Source: apiserver pkg/server/routes filterScopedGVKs.
    */
   private groupVersionKinds(name: string, struct: StructFact): OpenApiDocument[] | undefined {
     if (!COMMON_KINDS.has(name)) return struct.gvk?.map(({ group, version, kind }) => ({ group, kind, version }));
@@ -165,7 +168,7 @@ export class Schemas {
 
   private buildProperty(struct: string, field: FieldFact): OpenApiDocument {
     const description = this.text.field(struct, field.name);
-    const { $ref, type, format, items, additionalProperties, ...rest } = this.type(field.type);
+    const { $ref, type, format, items, additionalProperties, ...rest } = this.buildTypeSchema(field.type);
     const withItemEnum = (item: unknown) =>
       item && field.itemEnum ? { ...(item as OpenApiDocument), enum: field.itemEnum } : item;
     const implicitDefault = field.type.k === "struct" && !field.pointer ? {} : undefined;
@@ -195,7 +198,7 @@ export class Schemas {
     return dropUndefined(doc);
   }
 
-  private type(ref: TypeRef): OpenApiDocument {
+  private buildTypeSchema(ref: TypeRef): OpenApiDocument {
     switch (ref.k) {
       case "scalar":
         return { ...SCALARS[ref.name] };
@@ -210,16 +213,15 @@ export class Schemas {
     }
   }
 
-  /**
-   * Returns the schema of a list item or map value. In v3, the default of a non-pointer element is its Go zero value. A
-   * `$ref` with a default is wrapped in `allOf`, because it may not have sibling keys (kube-openapi builder3/util
-   * WrapRefs).
-   */
+  /** Returns the schema of a list item or map value. In v3, a non-pointer element defaults to its Go zero value. */
   private buildElementSchema(ref: TypeRef): OpenApiDocument {
-    const doc = this.type(ref);
+    const doc = this.buildTypeSchema(ref);
     if (this.scope.version === 2 || ref.ptr || this.release.features.OpenAPIItemsWithoutDefaults) return doc;
     const zero = goZeroValue(ref);
     if (zero === undefined) return doc;
+
+    // `$ref` may not have a sibling key such as `default`, so wrap it in `allOf`. Source: kube-openapi builder3/util
+    // WrapRefs.
     const { $ref, ...rest } = doc;
     return $ref === undefined ? { ...rest, default: zero } : { default: zero, allOf: [{ $ref }] };
   }

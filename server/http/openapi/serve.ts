@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import type { FastifyReply } from "fastify";
+import type { FastifyReply, FastifyRequest } from "fastify";
 import { parseAccept } from "../accept.js";
 import type { NonResourceRequest } from "../non-resource.js";
 import type { OpenApiDocuments } from "./documents.js";
@@ -34,10 +34,11 @@ const V3_FORMATS = [JSON_FORMAT, protobufFormat("v3")];
  */
 function negotiateFormat(accept: string | undefined, formats: readonly OpenApiFormat[]): OpenApiFormat | undefined {
   const clauses = parseAccept(accept || "*/*");
-  for (const { type, subtype } of clauses)
-    for (const format of formats)
-      if ((type === "application" || type === "*") && (subtype === "*" || format.subtypes.includes(subtype)))
-        return format;
+  for (const { type, subtype } of clauses) {
+    if (type !== "application" && type !== "*") continue;
+    const format = formats.find(({ subtypes }) => subtype === "*" || subtypes.includes(subtype));
+    if (format) return format;
+  }
   return undefined;
 }
 
@@ -63,11 +64,12 @@ export async function serveV2(
   sendContent(reply, format.contentType, document.lastModified, body, document.hash);
 }
 
-/** While building the index, yield to other requests at this interval. It may have to render hundreds of documents. */
+/** How often `serveIndex` yields to other requests. Building the index may require rendering hundreds of documents. */
 const TIME_SLICE_MS = 20;
 
 /**
- * Serves `/openapi/v3`, the index of all documents, including those of aggregated APIs. It is text/plain, as upstream.
+ * Serves `/openapi/v3`, the index of all documents. `aggregatedUrls` has the URLs of the documents of aggregated APIs,
+ * by name. The body is JSON, but is sent as text/plain to match upstream.
  */
 export async function serveIndex(
   documents: OpenApiDocuments,
@@ -103,6 +105,7 @@ export function serveV3(
     sendEmpty(reply, 404);
     return;
   }
+
   reply.header("vary", "Accept");
   const format = negotiateFormat(request.headers.accept, V3_FORMATS);
   if (!format) {
@@ -110,6 +113,7 @@ export function serveV3(
     return;
   }
   reply.header("etag", `"${document.hash}"`);
+
   // A URL with the current hash may be cached for a year. A URL with an outdated hash redirects to the current one.
   const hash = query.get("hash");
   if (hash) {
@@ -129,28 +133,45 @@ function sendEmpty(reply: FastifyReply, code: number): void {
   reply.code(code).header("content-length", "0").send();
 }
 
+/** Whether the conditional headers of a request show that the client already has the current document. */
+function isNotModified({ headers }: FastifyRequest, modified: Date, hash: string | undefined): boolean {
+  const ifNoneMatch = headers["if-none-match"];
+  if (ifNoneMatch !== undefined) {
+    if (hash === undefined) return false;
+    // Ignore the prefix `W/`, which marks a weak ETag.
+    const etags = ifNoneMatch.split(",").map((tag) => tag.trim().replace(/^W\//, ""));
+    return etags.includes(`"${hash}"`) || etags.includes("*");
+  }
+
+  const ifModifiedSince = headers["if-modified-since"];
+  if (ifModifiedSince === undefined) return false;
+  // HTTP dates have a resolution of one second.
+  return Math.floor(modified.getTime() / 1000) * 1000 <= Date.parse(ifModifiedSince);
+}
+
+/** Parses a Range header such as `bytes=100-199` or `bytes=100-`. Both bounds of the result are inclusive. */
+function parseByteRange(header: string, bodyLength: number): { from: number; to: number } | undefined {
+  const match = /^bytes=(\d+)-(\d*)$/.exec(header);
+  if (!match) return undefined;
+  const [, firstByte, lastByte] = match;
+  const from = Number(firstByte);
+  if (from >= bodyLength) return undefined;
+  return { from, to: lastByte ? Math.min(Number(lastByte), bodyLength - 1) : bodyLength - 1 };
+}
+
 /** Imitates Go's http.ServeContent: Last-Modified, conditional requests and a single byte range. */
 function sendContent(reply: FastifyReply, type: string, modified: Date, body: Buffer, hash?: string): void {
   const { request } = reply;
   reply.header("last-modified", modified.toUTCString()).header("accept-ranges", "bytes");
-  const ifNoneMatch = request.headers["if-none-match"];
-  const ifModifiedSince = request.headers["if-modified-since"];
-  // If-None-Match takes precedence, and ignores the weak prefix `W/`. If-Modified-Since is compared in whole seconds.
-  const isNotModified =
-    ifNoneMatch !== undefined
-      ? hash !== undefined &&
-        ifNoneMatch.split(",").some((tag) => [`"${hash}"`, "*"].includes(tag.trim().replace(/^W\//, "")))
-      : ifModifiedSince !== undefined && Math.floor(modified.getTime() / 1000) * 1000 <= Date.parse(ifModifiedSince);
-  if (isNotModified && (request.method === "GET" || request.method === "HEAD")) {
+  if (isNotModified(request, modified, hash) && (request.method === "GET" || request.method === "HEAD")) {
     reply.code(304).send();
     return;
   }
+
   reply.code(200).header("content-type", type);
-  const range = request.method === "GET" ? /^bytes=(\d+)-(\d*)$/.exec(request.headers.range ?? "") : null;
-  const [, firstByte = "0", lastByte] = range ?? [];
-  const from = Number(firstByte);
-  if (range && from < body.length) {
-    const to = Math.min(lastByte ? Number(lastByte) : body.length - 1, body.length - 1);
+  const range = request.method === "GET" ? parseByteRange(request.headers.range ?? "", body.length) : undefined;
+  if (range) {
+    const { from, to } = range;
     reply.code(206).header("content-range", `bytes ${from}-${to}/${body.length}`);
     reply.header("content-length", String(to - from + 1)).send(body.subarray(from, to + 1));
     return;

@@ -25,36 +25,34 @@ function bodyParameter(body: NonNullable<OpenApiOperation["body"]>, schemas: Sch
   };
 }
 
+const FNV_OFFSET_BASIS = 0xcbf29ce484222325n;
+const FNV_PRIME = 0x100000001b3n;
+
 /**
  * Hashes text with 64-bit FNV-1, and returns the first six bytes in URL-safe base64. Source: parameters.go base64Hash.
  */
 function shortHash(text: string): string {
-  let hash = 0xcbf29ce484222325n;
-  for (const byte of Buffer.from(text, "utf8")) hash = BigInt.asUintN(64, hash * 0x100000001b3n) ^ BigInt(byte);
+  let hash = FNV_OFFSET_BASIS;
+  for (const byte of Buffer.from(text, "utf8")) hash = BigInt.asUintN(64, hash * FNV_PRIME) ^ BigInt(byte);
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64BE(hash);
   return bytes.subarray(0, 6).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
 }
 
-/**
- * Deduplicates common parameters into references. Kind-specific parameters stay inline. So do `dryRun` and
- * `fieldValidation`, which older kubectl versions use for feature detection. Source: kube-openapi pkg/builder
- * collectSharedParameters.
- */
+/** Deduplicates common parameters into references. Source: kube-openapi pkg/builder collectSharedParameters. */
 class SharedParameters {
   private readonly keysByJson = new Map<string, string>();
   private readonly parametersByKey = new Map<string, OpenApiDocument>();
 
+  /** Registers a parameter and returns a reference to it. A parameter that must stay inline is returned unchanged. */
   toReference(param: OpenApiDocument): OpenApiDocument {
     const { name, in: location } = param as { name: string; in: string };
     const ref = (param.schema as { $ref?: string } | undefined)?.$ref;
     const isKindSpecific = location === "body" && !ref?.startsWith("#/definitions/io.k8s.apimachinery");
-    if (
-      isKindSpecific ||
-      name === "name" ||
-      (location === "query" && (name === "fieldValidation" || name === "dryRun"))
-    )
-      return param;
+    // Older kubectl versions detect features by looking for these parameters inline.
+    const isUsedForDetection = location === "query" && (name === "fieldValidation" || name === "dryRun");
+    if (isKindSpecific || name === "name" || isUsedForDetection) return param;
+
     const text = JSON.stringify(param);
     let key = this.keysByJson.get(text);
     if (key === undefined) {
@@ -89,12 +87,14 @@ function buildOperation(
   for (const { code, description, payload } of route.responses)
     responses[code] = { description, schema: schemas.schemaFor(payload) };
   responses["401"] = { description: "Unauthorized" };
+
   const parameters = ownParams.map(buildParameter);
   // Insert the body parameter at its alphabetical position.
   if (route.body) {
     const index = ownParams.findIndex((param) => param.name > "body");
     parameters.splice(index < 0 ? parameters.length : index, 0, bodyParameter(route.body, schemas));
   }
+
   return {
     description: route.description,
     ...(route.consumes.length ? { consumes: route.consumes } : {}),

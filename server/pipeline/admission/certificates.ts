@@ -54,25 +54,27 @@ export const certificateSigning: AdmissionPlugin = {
     if (!isWriteOf(attributes, SIGNING_REQUESTS, "status") || !attributes.old) return;
     const oldStatus = attributes.old.status;
     const newStatus = attributes.object.status;
-    if (
-      (oldStatus?.certificate ?? "") === (newStatus?.certificate ?? "") &&
-      semanticEqual(oldStatus?.conditions, newStatus?.conditions)
-    )
-      return;
+    const hasSameCertificate = (oldStatus?.certificate ?? "") === (newStatus?.certificate ?? "");
+    if (hasSameCertificate && semanticEqual(oldStatus?.conditions, newStatus?.conditions)) return;
+
     const signer = attributes.old.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("sign", signer, ctx, services))
       throw admissionForbidden(attributes, `user not permitted to sign requests with signerName ${quote(signer)}`);
   },
 };
 
-/** Writing a signer's ClusterTrustBundle needs the `attest` verb. Source: plugin/pkg/admission/certificates/ctbattest. */
+/**
+ * Writing a signer's ClusterTrustBundle needs the `attest` verb. Source: plugin/pkg/admission/certificates/ctbattest.
+ */
 export const clusterTrustBundleAttest: AdmissionPlugin = {
   name: "ClusterTrustBundleAttest",
   operations: ["CREATE", "UPDATE"],
   validate(attributes, ctx, services) {
     if (!isWriteOf(attributes, CLUSTER_TRUST_BUNDLES)) return;
     const signer = attributes.object.spec?.signerName;
-    if (!signer || (attributes.old && isOnlyMutatingGCFields(attributes.object, attributes.old))) return;
+    if (!signer) return;
+    // Changing only the owner references or finalizers needs no permission on the signer.
+    if (attributes.old && isOnlyMutatingGCFields(attributes.object, attributes.old)) return;
     if (!isAuthorizedForSigner("attest", signer, ctx, services))
       throw admissionForbidden(attributes, `user not permitted to attest for signerName ${quote(signer)}`);
   },

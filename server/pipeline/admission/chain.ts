@@ -66,7 +66,8 @@ export const allOrderedPlugins = (
 ): readonly AdmissionPlugin[] => [
   ...builtInPlugins(settings),
   ...configured,
-  resourceQuota, // checks the namespace's quotas and updates their usage; last, when no other plugin can refuse the write
+  // Quota comes last, so that usage is charged only when no other plugin can reject the write.
+  resourceQuota,
 ];
 
 /**
@@ -109,22 +110,27 @@ interface ChainMetrics {
 }
 export type AdmissionStep = "admit" | "validate";
 
+/** Lists the plugins that take part in a step, for each operation. */
+function pluginsByOperation(
+  plugins: readonly AdmissionPlugin[],
+  step: AdmissionStep,
+): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> {
+  const pluginsFor = (operation: AdmissionOperation): AdmissionPlugin[] =>
+    plugins.filter((plugin) => plugin[step] && (plugin.operations?.includes(operation) ?? true));
+  return {
+    CREATE: pluginsFor("CREATE"),
+    UPDATE: pluginsFor("UPDATE"),
+    DELETE: pluginsFor("DELETE"),
+    CONNECT: pluginsFor("CONNECT"),
+  };
+}
+
 /** Creates the chain for a list of plugins. */
 export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metrics?: ChainMetrics): Admission {
-  // Work out in advance which plugins run for each operation. Most plugins implement only one phase and a few
-  // operations.
-  const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
-    const pluginsFor = (operation: AdmissionOperation): AdmissionPlugin[] =>
-      plugins.filter((plugin) => plugin[step] && (plugin.operations?.includes(operation) ?? true));
-    return {
-      CREATE: pluginsFor("CREATE"),
-      UPDATE: pluginsFor("UPDATE"),
-      DELETE: pluginsFor("DELETE"),
-      CONNECT: pluginsFor("CONNECT"),
-    };
-  };
-  const lists = { admit: byOperation("admit"), validate: byOperation("validate") };
+  // Most plugins implement only one step and a few operations, so filter them once instead of for each request.
+  const lists = { admit: pluginsByOperation(plugins, "admit"), validate: pluginsByOperation(plugins, "validate") };
   const webhookPlugins = plugins.filter((plugin) => plugin.hasWebhooks);
+
   const runPlugins = (
     step: AdmissionStep,
     { operation }: AdmissionAttributes,
@@ -139,13 +145,14 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
         timestamps?.push(performance.now());
       }
     } catch (error) {
-      // PendingDecision is not a rejection: the write is waiting for an external call. It runs through admission again
-      // afterwards, and is counted then.
+      // PendingDecision is not a rejection. The write is waiting for an external call, and will be counted when
+      // admission runs again.
       if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, index);
       throw error;
     }
     metrics?.endStep(step, operation, list, undefined, timestamps);
   };
+
   return {
     hasWebhooks: () => webhookPlugins.some((plugin) => plugin.hasWebhooks?.()),
     admit: (attributes, ctx, services) => {

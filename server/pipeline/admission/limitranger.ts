@@ -57,7 +57,8 @@ function validateLimits(item: LimitRangeItem, attributes: AdmissionAttributes): 
 function applies({ kind, operation, subresource, old }: AdmissionAttributes): boolean {
   if (kind.group !== "" || old?.metadata.deletionTimestamp) return false;
   if (kind.resource === "persistentvolumeclaims") return subresource === "";
-  return kind.resource === "pods" && (operation === "CREATE" ? subresource === "" : subresource === "resize");
+  if (kind.resource !== "pods") return false;
+  return operation === "CREATE" ? subresource === "" : subresource === "resize";
 }
 
 const listLimitRanges = (attributes: AdmissionAttributes, services: DecisionServices): LimitRange[] =>
@@ -72,6 +73,7 @@ function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
     Object.assign(defaults.requests, item.defaultRequest);
     Object.assign(defaults.limits, item.default);
   }
+
   const notes: string[] = [];
   const applyDefaults = (container: Container, containerType: string): void => {
     for (const field of ["requests", "limits"] as const) {
@@ -79,14 +81,15 @@ function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
       const missing = sortedAmounts(defaults[field]).filter(([name]) => amountOf(current, name) === undefined);
       if (missing.length === 0) continue;
       container.resources = { ...container.resources, [field]: { ...current, ...Object.fromEntries(missing) } };
-      notes.push(
-        `${missing.map(([name]) => name).join(", ")} ${field === "requests" ? "request" : "limit"} for ${containerType} ${container.name}`,
-      );
+      const resourceNames = missing.map(([name]) => name).join(", ");
+      const noun = field === "requests" ? "request" : "limit";
+      notes.push(`${resourceNames} ${noun} for ${containerType} ${container.name}`);
     }
   };
   const spec: PodSpec = pod.spec;
   for (const container of spec.containers ?? []) applyDefaults(container, "container");
   for (const container of spec.initContainers ?? []) applyDefaults(container, "init container");
+
   if (notes.length > 0)
     pod.metadata.annotations = {
       ...pod.metadata.annotations,
@@ -130,7 +133,7 @@ function validateClaimLimits(item: LimitRangeItem, claim: PersistentVolumeClaim)
 }
 
 function checkLimits(item: LimitRangeItem, requests: SomeList, limits: SomeList): string[] {
-  const checkAll = (list: SomeList, rule: typeof checkMin): string[] =>
+  const checkAll = (list: SomeList, rule: LimitRule): string[] =>
     sortedAmounts(list).flatMap(([name, bound]) =>
       rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)),
     );
@@ -183,6 +186,7 @@ const checkRatio: LimitRule = (type, name, bound, request, limit) => {
     return [`${messagePrefix}, but no request is specified or request is 0`];
   if (limit === undefined || isZeroQuantity(limit))
     return [`${messagePrefix}, but no limit is specified or limit is 0`];
+
   const fitsMilli = [request, limit, bound].every((q) => quantityValue(q) <= MAX_MILLI);
   const ratio = fitsMilli
     ? quantityMilliValue(limit) / quantityMilliValue(request)

@@ -69,6 +69,8 @@ const DEFAULT_OFF = [
 /** All plugin names that the enable and disable flags accept. */
 export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
+
+/** The plugins that no longer exist in releases with the WorkloadAdmissionPluginsRemoved feature. */
 const WORKLOAD_PLUGINS = ["PodGroupWorkloadExists", "JobValidation"];
 /** The plugins of `DEFAULT_OFF` that mockube implements. AlwaysAdmit does nothing upstream either. */
 const IMPLEMENTED = ["AlwaysAdmit", "OwnerReferencesPermissionEnforcement"];
@@ -103,8 +105,8 @@ export const isPluginEnabled = (name: string, { enable = [], disable = [] }: Adm
   enable.includes(name) || (DEFAULT_ON.includes(name) && !disable.includes(name));
 
 /**
- * Returns the enabled plugins. A plugin whose name is not in `PLUGINS` is a check that upstream builds into the server,
- * so it is always enabled.
+ * Returns the enabled plugins. Some of mockube's plugins are checks that upstream builds into the server itself. The
+ * flags do not know their names, so they are always enabled.
  */
 export const selectPlugins = (
   plugins: readonly AdmissionPlugin[],

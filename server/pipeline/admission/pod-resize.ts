@@ -13,15 +13,15 @@ import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
  * The node features that a pod update can require. Source: component-helpers/nodedeclaredfeatures/features,
  * InferForUpdate.
  */
-const FEATURES: readonly (readonly [name: string, isNeeded: (object: Pod, old: Pod) => boolean])[] = [
-  [
-    "InPlacePodLevelResourcesVerticalScaling",
-    (object, old) => !semanticEqual(object.spec.resources, old.spec.resources),
-  ],
-  [
-    "InPlacePodVerticalScalingInitContainers",
-    (object, old) => !semanticEqual(initContainerResources(object), initContainerResources(old)),
-  ],
+const FEATURES: readonly { readonly name: string; isNeeded(object: Pod, old: Pod): boolean }[] = [
+  {
+    name: "InPlacePodLevelResourcesVerticalScaling",
+    isNeeded: (object, old) => !semanticEqual(object.spec.resources, old.spec.resources),
+  },
+  {
+    name: "InPlacePodVerticalScalingInitContainers",
+    isNeeded: (object, old) => !semanticEqual(initContainerResources(object), initContainerResources(old)),
+  },
 ];
 
 /** Returns the resources of the init containers that are not sidecars. */
@@ -32,7 +32,8 @@ const initContainerResources = ({ spec }: Pod): unknown[] =>
 
 /** Returns the pod's node name, or undefined if the pod is unscheduled or the update leaves its spec unchanged. */
 function getNodeOfChangedPod(object: Pod, old: Pod): string | undefined {
-  return object.metadata.generation === old.metadata.generation ? undefined : object.spec.nodeName || undefined;
+  if (object.metadata.generation === old.metadata.generation) return undefined;
+  return object.spec.nodeName || undefined;
 }
 
 function getNode(attributes: AdmissionAttributes, services: DecisionServices, name: string): Node {
@@ -53,7 +54,8 @@ export const nodeDeclaredFeatures: AdmissionPlugin = {
     const { object, old } = attributes;
     const name = getNodeOfChangedPod(object, old);
     if (name === undefined) return;
-    const needed = FEATURES.filter(([, isNeeded]) => isNeeded(object, old)).map(([feature]) => feature);
+
+    const needed = FEATURES.filter((feature) => feature.isNeeded(object, old)).map((feature) => feature.name);
     if (needed.length === 0) return;
     const declared: readonly string[] = getNode(attributes, services, name).status?.declaredFeatures ?? [];
     const missing = needed.filter((feature) => !declared.includes(feature));
@@ -66,11 +68,11 @@ export const nodeDeclaredFeatures: AdmissionPlugin = {
 };
 
 /**
- * The resources that a resize is checked for, each with the function that converts its quantity for the error message.
+ * The resources that a resize must not exceed. `toReportedAmount` converts a quantity to the unit of the error message.
  */
 const RESIZABLE_RESOURCES = [
-  ["cpu", quantityMilliValue],
-  ["memory", quantityValue],
+  { resource: "cpu", toReportedAmount: quantityMilliValue },
+  { resource: "memory", toReportedAmount: quantityValue },
 ] as const;
 
 /** Rejects a resize beyond the node's allocatable resources. Source: plugin/pkg/admission/podresize. */
@@ -89,12 +91,13 @@ export const podResize: AdmissionPlugin = {
         `pod resize is only supported on linux nodes, node "${name}" is "${operatingSystem}"`,
         [{ reason: "UnsupportedPlatform" }],
       );
+
     const requests = podRequirements(attributes.object, "requests");
-    const exceeded = RESIZABLE_RESOURCES.flatMap(([resource, amountOf]) => {
+    const exceeded = RESIZABLE_RESOURCES.flatMap(({ resource, toReportedAmount }) => {
       const requested = requests[resource] ?? "0";
       const allocatable = node.status?.allocatable?.[resource] ?? "0";
       return compareQuantity(requested, allocatable) > 0
-        ? `${resource}, requested: ${amountOf(requested)}, allocatable: ${amountOf(allocatable)}`
+        ? [`${resource}, requested: ${toReportedAmount(requested)}, allocatable: ${toReportedAmount(allocatable)}`]
         : [];
     });
     if (exceeded.length > 0)

@@ -15,14 +15,14 @@ import type { DecisionServices, RequestContext } from "../types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
 
-/**
- * Converts an object to a CEL value. Skips converting managedFields when possible, because they are the largest part of
- * many objects.
- */
+/** Converts an object to a CEL value. */
 function objectValue(object: ApiObject | undefined): CelValue {
   if (!object) return null;
-  const managers = object.metadata?.managedFields;
-  return celValue(object, managers?.some(({ fieldsV1 }) => fieldsV1 instanceof RawText) ? undefined : managers);
+  // managedFields is often the largest part of an object, and needs converting only if it contains unparsed JSON.
+  const managedFields = object.metadata?.managedFields;
+  const hasUnparsedJson = managedFields?.some(({ fieldsV1 }) => fieldsV1 instanceof RawText);
+  const skippedSubtree = hasUnparsedJson ? undefined : managedFields;
+  return celValue(object, skippedSubtree);
 }
 
 /** The CEL values of a request in one API version. They are computed lazily and shared by all expressions. */
@@ -53,7 +53,7 @@ export class RequestValues {
   request(matchedKind: Kind): CelValue {
     const cached = this.#requests?.get(matchedKind);
     if (cached !== undefined) return cached;
-    // `object` and `oldObject` are separate CEL variables
+    // Omit the objects from `request`, because CEL has them as the separate variables `object` and `oldObject`.
     const admissionRequest = createAdmissionRequest(this.webhookRequest, this.ctx, matchedKind, {
       ...this.versioned,
       object: undefined,

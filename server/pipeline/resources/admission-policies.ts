@@ -58,15 +58,16 @@ function formatUser({ name, uid = "", groups, extra = {} }: UserInfo): string {
 }
 
 const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user }, services) => {
-  const [kind, oldParamKind]: readonly (ParamKind | undefined)[] = [object.spec?.paramKind, old?.spec?.paramKind];
-  if (!kind || (oldParamKind?.kind === kind.kind && oldParamKind?.apiVersion === kind.apiVersion)) return undefined;
+  const kind: ParamKind | undefined = object.spec?.paramKind;
+  if (!kind) return undefined;
+  const oldKind: ParamKind | undefined = old?.spec?.paramKind;
+  const isUnchanged = oldKind?.kind === kind.kind && oldKind?.apiVersion === kind.apiVersion;
+  if (isUnchanged) return undefined;
+
   const { group, resource } = resolveParamResource(kind, services);
   // The user needs the permission for every namespace and every name.
-  if (
-    services.authorizer.authorize({ user, verb: "get", group, resource, subresource: "", namespace: "*", name: "*" })
-      .allowed
-  )
-    return undefined;
+  const attributes = { user, verb: "get", group, resource, subresource: "", namespace: "*", name: "*" };
+  if (services.authorizer.authorize(attributes).allowed) return undefined;
   return `user ${formatUser(user)} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
 };
 
@@ -89,6 +90,7 @@ const createBindingCheck =
       policyName,
     );
     const kind: ParamKind | undefined = policy?.spec?.paramKind;
+
     // Without a paramKind to resolve, the user needs the permission on all resources.
     const { group, resource, known } = kind
       ? resolveParamResource(kind, services)
@@ -104,6 +106,7 @@ const createBindingCheck =
       name: ref.name ?? "",
     };
     if (services.authorizer.authorize(attributes).allowed) return undefined;
+
     const userLabel = formatUser(user);
     const messageSuffix = `to determine minimum required permissions and user ${userLabel} does not have "${verb}" permission for all groups, versions and resources`;
     if (!policy) return `unable to get policy ${policyName} ${messageSuffix}`;
@@ -130,7 +133,7 @@ export const admissionPolicyHooks: readonly (readonly [string, ResourceHook])[] 
   ],
   [
     "admissionregistration.k8s.io/mutatingadmissionpolicybindings",
-    // upstream swaps the user and the verb in this message
+    // Upstream swaps the user and the verb in this message, and mockube reproduces that.
     createBindingHook(
       "mutatingadmissionpolicies",
       (user, verb) => `user ${verb} does not have "${user}" ${DENIAL_SUFFIX}`,

@@ -69,35 +69,41 @@ function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes 
   const invalidInLabels = findInvalidPortion(labelSelector, parseLabelSelector, (requirement) =>
     labelSelectorAsSelector({ matchExpressions: [requirement] }),
   );
-  const ignoredWarning = (name: string, invalidPortion: string | undefined): string[] =>
-    invalidPortion
-      ? [
-          `spec.resourceAttributes.${name} ${invalidPortion === "some" ? "partially ignored" : "ignored"} due to parse error`,
-        ]
-      : [];
-  return [
-    ...ignoredWarning("fieldSelector", invalidInFields),
-    ...ignoredWarning("labelSelector", invalidInLabels),
-  ].join("; ");
+
+  const warnings: string[] = [];
+  if (invalidInFields) warnings.push(describeIgnoredSelector("fieldSelector", invalidInFields));
+  if (invalidInLabels) warnings.push(describeIgnoredSelector("labelSelector", invalidInLabels));
+  return warnings.join("; ");
 }
 
-/** Returns whether "all" or only "some" of a selector's requirements are invalid, or undefined if it is valid. */
+function describeIgnoredSelector(name: string, invalidPortion: "all" | "some"): string {
+  const outcome = invalidPortion === "some" ? "partially ignored" : "ignored";
+  return `spec.resourceAttributes.${name} ${outcome} due to parse error`;
+}
+
+function throws(run: () => unknown): boolean {
+  try {
+    run();
+    return false;
+  } catch {
+    return true;
+  }
+}
+
+/**
+ * Returns whether "all" or only "some" of a selector's requirements are invalid, or undefined for a valid selector.
+ * `parse` and `check` must throw on invalid input.
+ */
 function findInvalidPortion(
   selector: { rawSelector?: string; requirements?: readonly LabelSelectorRequirement[] } | undefined,
   parse: (raw: string) => unknown,
   check: (requirement: LabelSelectorRequirement) => unknown,
 ): "all" | "some" | undefined {
-  const throws = (run: () => unknown): boolean => {
-    try {
-      run();
-      return false;
-    } catch {
-      return true;
-    }
-  };
   const requirements = selector?.requirements ?? [];
-  if (!requirements.length)
-    return selector?.rawSelector && throws(() => parse(selector.rawSelector as string)) ? "all" : undefined;
+  if (!requirements.length) {
+    const rawSelector = selector?.rawSelector;
+    return rawSelector && throws(() => parse(rawSelector)) ? "all" : undefined;
+  }
   const invalidCount = requirements.filter((requirement) => throws(() => check(requirement))).length;
   if (invalidCount === 0) return undefined;
   return invalidCount === requirements.length ? "all" : "some";
@@ -115,7 +121,7 @@ const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
       .filter((rule) => rule.nonResourceURLs?.length)
       .map(({ verbs, nonResourceURLs }) => ({ verbs, nonResourceURLs }));
     const evaluationError = errors.length ? { evaluationError: aggregate(errors) } : {};
-    // the response does not echo the request
+    // Unlike the other reviews, this response does not repeat the request's metadata and spec.
     return {
       metadata: {},
       spec: {},

@@ -1,3 +1,6 @@
+/**
+ * Checks evictions against PodDisruptionBudgets. Source: pkg/registry/core/pod/storage/eviction.go checkAndDecrement.
+ */
 import { matchesLabelSelector } from "../../../api/kinds/labels.js";
 import { emptyStruct } from "../../../api/kinds/object.js";
 import {
@@ -16,14 +19,11 @@ import { timestamp } from "../objects.js";
 import { modify } from "../put.js";
 import type { RequestContext, Services } from "../types.js";
 
-/**
- * Checks evictions against PodDisruptionBudgets. Source: pkg/registry/core/pod/storage/eviction.go checkAndDecrement.
- */
-
 const RESOURCE = { group: "policy", resource: "poddisruptionbudget" };
 const VIOLATION_MESSAGE = "Cannot evict pod as it would violate the pod's disruption budget.";
 /** The maximum number of approved evictions that the controller has not observed yet. */
 const MAX_DISRUPTED_PODS = 2000;
+const BUSY_RETRY_AFTER_SECONDS = 10;
 
 const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError =>
   customError(429, "TooManyRequests", VIOLATION_MESSAGE, {
@@ -33,7 +33,7 @@ const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError 
 
 /** Tells the client to retry, because the budget's status is out of date. */
 export const createBudgetBusyError = (name: string): ApiError =>
-  tooManyRequests(`The disruption budget ${name} is still being processed by the server.`, 10);
+  tooManyRequests(`The disruption budget ${name} is still being processed by the server.`, BUSY_RETRY_AFTER_SECONDS);
 
 /** Finds the PodDisruptionBudget that selects a pod. Multiple matches are an error. */
 export function findDisruptionBudget(services: Services, pod: Pod): PodDisruptionBudget | undefined {
@@ -72,7 +72,7 @@ function budgetForbiddenError(name: string, reason: string, cause: string, { fea
   });
 }
 
-/** Returns the status with one allowed disruption less. Throws if the budget allows none. */
+/** Returns the budget's status after evicting the pod, which uses up one allowed disruption. Throws if none is left. */
 function checkAndDecrement(
   budget: PodDisruptionBudget,
   pod: string,
@@ -82,7 +82,9 @@ function checkAndDecrement(
   const { name = "" } = budget.metadata;
   const status: PodDisruptionBudgetStatus = budget.status ?? emptyStruct();
   const allowed = status.disruptionsAllowed ?? 0;
-  if ((status.observedGeneration ?? 0) < (budget.metadata.generation ?? 0)) throw createBudgetBusyError(name);
+
+  const isStatusOutdated = (status.observedGeneration ?? 0) < (budget.metadata.generation ?? 0);
+  if (isStatusOutdated) throw createBudgetBusyError(name);
   const negativeMessage = "pdb disruptions allowed is negative";
   if (allowed < 0) throw budgetForbiddenError(name, negativeMessage, negativeMessage, release);
   if (Object.keys(status.disruptedPods ?? {}).length > MAX_DISRUPTED_PODS)
@@ -94,6 +96,7 @@ function checkAndDecrement(
     );
   const condition = status.conditions?.find((condition) => condition.type === DISRUPTION_ALLOWED);
   if (allowed === 0) throw budgetViolationError(name, status, condition);
+
   const next = { ...status, disruptionsAllowed: allowed - 1, disruptedPods: { ...status.disruptedPods, [pod]: now } };
   // The DisruptionAllowed condition changes only when the last allowed disruption is used.
   if (allowed > 1) return next;
@@ -119,6 +122,7 @@ export async function takeDisruption(
     checkAndDecrement(budget, pod, now, services.kinds.release);
     return;
   }
+
   const apiServerContext: RequestContext = {
     ...ctx,
     user: { name: "system:apiserver", groups: ["system:masters"] },

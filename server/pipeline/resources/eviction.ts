@@ -17,7 +17,7 @@ import { withPodCondition } from "./pod-conditions.js";
 type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] };
 
 const EVICTION_KIND = { group: "policy", kind: "Eviction" };
-/** The maximum number of attempts to delete a pod that needs no budget check, if the attempts fail with a conflict. */
+/** How often to try deleting a pod when the deletion fails with a conflict. Applies only if no budget is checked. */
 const MAX_ATTEMPTS = 20;
 
 /**
@@ -33,6 +33,7 @@ export async function evict(
   const { options, ctx } = await decideWithoutWrite(services, (attempt) =>
     admitEviction(input, target, request, attempt),
   );
+
   const hasVersionPrecondition = options.preconditions?.resourceVersion !== undefined;
   for (let attempt = 1; ; attempt++) {
     const pod = get(services, target).object;
@@ -43,17 +44,16 @@ export async function evict(
     try {
       // A pending pod could start running before it is deleted, and would then need a budget check. The resourceVersion
       // precondition detects that.
-      await addConditionAndDeletePod(
-        services,
-        ctx,
-        target,
-        isTerminalOrDeleting(pod) || hasVersionPrecondition ? options : withVersionPrecondition(options, pod),
-      );
+      const needsPrecondition = !isTerminalOrDeleting(pod) && !hasVersionPrecondition;
+      const deleteOptions = needsPrecondition ? withVersionPrecondition(options, pod) : options;
+      await addConditionAndDeletePod(services, ctx, target, deleteOptions);
       break;
     } catch (error) {
-      if (hasVersionPrecondition || !isConflict(error) || attempt >= MAX_ATTEMPTS) throw error;
+      const canRetry = !hasVersionPrecondition && isConflict(error) && attempt < MAX_ATTEMPTS;
+      if (!canRetry) throw error;
     }
   }
+
   return objectResponse(201, {
     kind: "Status",
     apiVersion: "v1",
@@ -101,8 +101,8 @@ async function evictWithBudget(
     return addConditionAndDeletePod(services, ctx, target, options);
   }
   try {
-    // The budget was skipped only because the pod is unready. The resourceVersion precondition fails if it has become
-    // ready since.
+    // The budget was skipped only because the pod is not ready. A resourceVersion precondition prevents the deletion if
+    // the pod has become ready in the meantime.
     await addConditionAndDeletePod(services, ctx, target, withVersionPrecondition(options, pod));
   } catch (error) {
     throw isConflict(error) && options.preconditions?.resourceVersion === undefined
@@ -140,10 +140,22 @@ const isTerminalOrDeleting = (pod: Pod): boolean =>
  */
 const canIgnoreBudget = (pod: Pod): boolean => isTerminalOrDeleting(pod) || pod.status?.phase === "Pending";
 
-const withVersionPrecondition = (options: EvictionOptions, pod: Pod): EvictionOptions => ({
+const withVersionPrecondition = (options: EvictionOptions, pod: Pick<Pod, "metadata">): EvictionOptions => ({
   ...options,
   preconditions: { ...options.preconditions, resourceVersion: pod.metadata.resourceVersion ?? "" },
 });
+
+function withDisruptionTargetCondition(current: Pod, now: number): Pod {
+  const pod = copyToEdit(current);
+  const condition: PodCondition = {
+    type: "DisruptionTarget",
+    status: "True",
+    reason: "EvictionByEvictionAPI",
+    message: "Eviction API: evicting",
+  };
+  pod.status = { ...pod.status, conditions: withPodCondition(pod.status?.conditions, condition, timestamp(now)) };
+  return pod;
+}
 
 /** Adds the DisruptionTarget condition, then deletes the pod. Source: addConditionAndDeletePod. */
 async function addConditionAndDeletePod(
@@ -154,40 +166,23 @@ async function addConditionAndDeletePod(
 ): Promise<void> {
   let deleteOptions: EvictionOptions = options;
   if (!ctx.dryRun) {
-    const result = await commit(
-      services,
-      ctx,
-      target.kind,
-      storageKey(target.kind, target.namespace, target.name),
-      (current, attempt) => {
-        if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
-        const { uid, resourceVersion } = options.preconditions ?? {};
-        // Empty preconditions are ignored at this step. The deletion below still checks an empty UID.
-        checkPreconditions(target.kind, current, {
-          preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined },
-        });
-        const pod = copyToEdit(current);
-        const condition: PodCondition = {
-          type: "DisruptionTarget",
-          status: "True",
-          reason: "EvictionByEvictionAPI",
-          message: "Eviction API: evicting",
-        };
-        pod.status = {
-          ...pod.status,
-          conditions: withPodCondition(pod.status?.conditions, condition, timestamp(attempt.now())),
-        };
-        return { action: "put", object: canonicalize(target.kind, pod) };
-      },
-    );
+    const key = storageKey(target.kind, target.namespace, target.name);
+    const result = await commit(services, ctx, target.kind, key, (current, attempt) => {
+      if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
+      const { uid, resourceVersion } = options.preconditions ?? {};
+      // Empty preconditions are ignored at this step. The deletion below still checks an empty UID.
+      checkPreconditions(target.kind, current, {
+        preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined },
+      });
+      const pod = withDisruptionTargetCondition(current, attempt.now());
+      return { action: "put", object: canonicalize(target.kind, pod) };
+    });
     // Adding the condition changed the resourceVersion, so update the precondition.
     if (options.preconditions?.resourceVersion !== undefined)
-      deleteOptions = {
-        ...options,
-        preconditions: { ...options.preconditions, resourceVersion: result.object.metadata.resourceVersion ?? "" },
-      };
+      deleteOptions = withVersionPrecondition(options, result.object);
   }
-  // as upstream, the options are validated only after the condition is written
+
+  // Upstream also validates the options only after it has written the condition.
   const errors = validateDeleteOptions(deleteOptions);
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", errors);
   // Skip admission, because the Eviction itself has already passed it.

@@ -24,6 +24,7 @@ const FULL_AUTHORITY: readonly PolicyRule[] = [
   { verbs: ["*"], nonResourceURLs: ["*"] },
 ];
 
+/** Throws if a write would grant permissions that the user does not have. */
 type EscalationCheck<T> = (
   object: T,
   old: T | undefined,
@@ -67,8 +68,10 @@ const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, servi
   };
   if (services.authorizer.authorize(escalateAttributes).allowed) return;
   confirmNoEscalation(object.rules ?? [], object, target, ctx, services);
+
   if (!isAggregated(object) && !isAggregated(old)) return;
-  if (findUncoveredRules(getUserRules(ctx, services, "").rules, FULL_AUTHORITY).length)
+  const clusterWideRules = getUserRules(ctx, services, /* namespace */ "").rules;
+  if (findUncoveredRules(clusterWideRules, FULL_AUTHORITY).length > 0)
     throw forbidden(
       resourceName(kind),
       object.metadata.name ?? "",
@@ -79,10 +82,12 @@ const guardRole: EscalationCheck<ClusterRole> = (object, old, target, ctx, servi
 const isAggregated = (role: ClusterRole | undefined): boolean =>
   (role?.aggregationRule?.clusterRoleSelectors?.length ?? 0) > 0;
 
+const RESOURCE_BY_ROLE_KIND: Readonly<Record<string, string>> = { ClusterRole: "clusterroles", Role: "roles" };
+
 const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, services) => {
   const { kind, namespace } = target;
   const ref: RoleRef = object.roleRef;
-  const resource = ({ ClusterRole: "clusterroles", Role: "roles" } as Readonly<Record<string, string>>)[ref.kind];
+  const resource = RESOURCE_BY_ROLE_KIND[ref.kind];
   if (!resource) throw bareError(`unsupported role reference kind: ${quote(ref.kind ?? "")}`);
   const bindAttributes = {
     user: ctx.user,
@@ -96,12 +101,13 @@ const guardBinding: EscalationCheck<RoleBinding> = (object, _old, target, ctx, s
   if (services.authorizer.authorize(bindAttributes).allowed) return;
 
   const rules = getRoleReferenceRules(services.store, ref, namespace);
-  // The error names the binding's resource instead of the role's. Upstream does the same, because it looks up the role
-  // through the binding's registry.
+  // If the role does not exist, the error names the binding's resource type instead of the role's. Upstream does the
+  // same, because it looks up the role through the binding's registry.
   if (!Array.isArray(rules)) throw notFound(resourceName(kind), (rules as MissingRole).name);
   confirmNoEscalation(rules, object, target, ctx, services);
 };
 
+/** Throws a 403 unless the user already has every permission in `rules`. */
 function confirmNoEscalation(
   rules: readonly PolicyRule[],
   object: ApiObject,
@@ -112,6 +118,7 @@ function confirmNoEscalation(
   const held = getUserRules(ctx, services, namespace);
   const missing = findUncoveredRules(held.rules, rules);
   if (missing.length === 0) return;
+
   const { name, groups } = ctx.user;
   const userLabel = `user ${quote(name)} (groups=${quoteAll(groups)})`;
   // Also report bindings to roles that do not exist, because they may explain the missing permissions.

@@ -46,14 +46,15 @@ function validateAdminAccess(
 }
 
 /**
- * Returns the field path of the first device request that asks for admin access. As upstream, the path leaves out the
- * `exactly` segment, and the second `spec` of a template.
+ * Returns the field path of the first device request that asks for admin access. To match upstream, the path ends in
+ * `adminAccess` instead of `exactly.adminAccess`, and starts with `spec` even for a template's `spec.spec`.
  */
 function adminRequestPath(requests: readonly DeviceRequest[] | null | undefined): string | undefined {
   const index = (requests ?? []).findIndex((request) => request.exactly?.adminAccess === true);
   return index < 0 ? undefined : `spec.devices.requests[${index}].adminAccess`;
 }
 
+/** Returns the field path of the first allocated device that has admin access. */
 function adminResultPath(status: ResourceClaimStatus | undefined): string | undefined {
   const index = (status?.allocation?.devices?.results ?? []).findIndex(
     (result: DeviceRequestAllocationResult) => result.adminAccess === true,
@@ -74,11 +75,9 @@ function authorizeBinding(
   baseAttributes: ResourceAttributes,
   services: DecisionServices,
 ): FieldError[] {
-  if (
-    internalEqual("*AllocationResult", status.allocation, old.allocation) &&
-    semanticEqual(status.reservedFor, old.reservedFor)
-  )
-    return [];
+  const hasSameAllocation = internalEqual("*AllocationResult", status.allocation, old.allocation);
+  if (hasSameAllocation && semanticEqual(status.reservedFor, old.reservedFor)) return [];
+
   const denial = denialReason({ ...baseAttributes, subresource: "binding", namespace: "", name: "" }, services);
   if (denial === undefined) return [];
   const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${baseAttributes.verb}" permission: ${denial}`;
@@ -97,6 +96,7 @@ function modifiedDrivers(status: ResourceClaimStatus, old: ResourceClaimStatus):
     if (!semanticEqual(before.get(key), device)) drivers.add(device.driver ?? "");
     before.delete(key);
   }
+  // The devices that remain in `before` were removed.
   for (const device of before.values()) drivers.add(device.driver ?? "");
   return [...drivers].sort();
 }
@@ -104,22 +104,21 @@ function modifiedDrivers(status: ResourceClaimStatus, old: ResourceClaimStatus):
 /** Returns the node's name if the allocation selects exactly one node by name, and "" otherwise. */
 function allocatedNode(allocation: AllocationResult | undefined): string {
   const terms = allocation?.nodeSelector?.nodeSelectorTerms ?? [];
+  if (terms.length !== 1) return "";
   const [term] = terms;
-  const [field] = term?.matchFields ?? [];
-  if (terms.length !== 1 || term?.matchExpressions?.length || term?.matchFields?.length !== 1) return "";
-  return field?.key === "metadata.name" && field.operator === "In" && field.values?.length === 1 ? field.values[0] : "";
+  if (term?.matchExpressions?.length || term?.matchFields?.length !== 1) return "";
+  const [field] = term.matchFields;
+  if (field?.key !== "metadata.name" || field.operator !== "In") return "";
+  return field.values?.length === 1 ? field.values[0] : "";
 }
 
-/** Whether the service account's token is bound to this node. */
+/** Whether the user is a service account whose token is bound to this node. */
 function runsOn(user: UserInfo, node: string): boolean {
-  const names = user.extra?.[NODE_NAME] ?? [];
-  return (
-    node !== "" &&
-    splitServiceAccountUsername(user.name) !== undefined &&
-    names.length === 1 &&
-    names[0] === node &&
-    nameIsDNSSubdomain(node, false).length === 0
-  );
+  if (node === "" || splitServiceAccountUsername(user.name) === undefined) return false;
+  const boundNodes = user.extra?.[NODE_NAME] ?? [];
+  if (boundNodes.length !== 1 || boundNodes[0] !== node) return false;
+  const nameErrors = nameIsDNSSubdomain(node, /* prefix */ false);
+  return nameErrors.length === 0;
 }
 
 /**
@@ -159,10 +158,12 @@ function validateStatusUpdate(
   ctx: RequestContext,
   services: DecisionServices,
 ): FieldError[] {
-  const [status, before]: ResourceClaimStatus[] = [object.status ?? {}, old.status ?? {}];
-  // The allocation is immutable, so admin access is checked only once.
+  const status: ResourceClaimStatus = object.status ?? {};
+  const before: ResourceClaimStatus = old.status ?? {};
+  // An allocation is immutable. If it already had admin access, that was checked when the allocation was set.
   const errors = adminResultPath(before) ? [] : validateAdminAccess(adminResultPath(status), target, services);
   if (ctx.trusted) return errors;
+
   const { kind, namespace, name, subresource } = target;
   const baseAttributes = {
     user: ctx.user,

@@ -12,11 +12,13 @@ import { cidrText, parseCIDRSloppy, parseIPSloppy } from "../../../api/machinery
  */
 export interface AddressRange {
   readonly cidr: string;
+  /** Whether new addresses may be allocated from the range. */
   readonly ready: boolean;
-  /** The usable range excludes the network and broadcast addresses. */
+  /** The first usable address, which follows the network address. */
   readonly first: number;
+  /** The last usable address, which precedes the broadcast address. */
   readonly last: number;
-  /** The start of the dynamic band. Lower addresses are reserved for explicitly requested cluster IPs. */
+  /** The first address for automatic allocation. Lower addresses are reserved for explicitly requested cluster IPs. */
   readonly dynamic: number;
 }
 
@@ -65,7 +67,8 @@ export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRang
   for (const object of serviceCIDRs) {
     for (const text of object.spec?.cidrs ?? []) {
       const cidr = parseCIDRSloppy(text);
-      if (cidr?.bits !== 32) continue;
+      const isIPv4 = cidr?.bits === 32;
+      if (!isIPv4) continue;
       const ready = isReady(object) || (result.get(text)?.ready ?? false);
       const network = numberOf(cidr.network);
       const size = 2 ** (32 - cidr.prefix);
@@ -84,17 +87,18 @@ export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRang
 export const rangeContains = (range: AddressRange, address: number): boolean =>
   address >= range.first && address <= range.last;
 
-/** Picks a random free address, preferring the dynamic band. Returns undefined if the range is full. */
+/**
+ * Picks a random free address. The addresses reserved for explicit requests are used only when all others are taken.
+ * Returns undefined if the range is full.
+ */
 function pickFreeAddressInRange(
   { first, last, dynamic }: AddressRange,
   isAllocated: (address: string) => boolean,
   random: () => number,
 ): string | undefined {
-  const bands: readonly (readonly [number, number])[] = [
-    [dynamic, last - dynamic + 1],
-    [first, dynamic - first],
-  ];
-  for (const [base, size] of bands) {
+  const dynamicBand = { base: dynamic, size: last - dynamic + 1 };
+  const reservedBand = { base: first, size: dynamic - first };
+  for (const { base, size } of [dynamicBand, reservedBand]) {
     const start = Math.floor(random() * size);
     for (let i = 0; i < size; i++) {
       const text = addressText(base + ((start + i) % size));

@@ -4,7 +4,8 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import type { TypedResource } from "../../../api/kinds/resources.js";
 import { NODES, PODS, SECRETS, SERVICE_ACCOUNTS } from "../../../api/kinds/resources.js";
 import type { BoundObjectReference, TokenRequest } from "../../../api/kinds/schema/api/authentication.v1.js";
-import { quote, invalid as wrong } from "../../../api/machinery/field.js";
+import type { ServiceAccount } from "../../../api/kinds/schema/api/core.v1.js";
+import { invalid as invalidField, quote } from "../../../api/machinery/field.js";
 import { type BoundObjects, getPodNode } from "../../auth/serviceaccounts/claims.js";
 import type { TokenIssuer } from "../../auth/serviceaccounts/index.js";
 import { badRequest, conflict, invalid, notFound } from "../../errors.js";
@@ -33,13 +34,13 @@ function createToken(
   services: DecisionServices,
   tokens: TokenIssuer,
 ): VerbResponse {
-  const { namespace, name } = target;
+  const { kind, subresource, namespace, name } = target;
   setTypeMeta(input, tokenRequest);
   ensureNamespace(input, tokenRequest, namespace);
   tokenRequest.defaults?.(input, services.kinds.release);
-  dedupOwnerReferences(input, ctx, false);
-  const request = trackUpdate(services, ctx, { kind: tokenRequest, subresource: target.subresource }, undefined, input);
-  const { kind, subresource } = target;
+  dedupOwnerReferences(input, ctx, /* afterAdmission */ false);
+  const request = trackUpdate(services, ctx, { kind: tokenRequest, subresource }, undefined, input);
+
   const attributes: AdmissionAttributes = {
     operation: "CREATE",
     kind,
@@ -51,26 +52,16 @@ function createToken(
     old: undefined,
   };
   services.admission.admit(attributes, ctx, services);
-  dedupOwnerReferences(request, ctx, true);
+  dedupOwnerReferences(request, ctx, /* afterAdmission */ true);
 
-  const { metadata } = request;
-  const spec = request.spec;
-  if (metadata.name && metadata.name !== name)
-    throw invalid(SUBJECT, name, [
-      wrong("metadata.name", metadata.name, "must match the service account name if specified"),
-    ]);
-  const account = requireObject(services, SERVICE_ACCOUNTS, namespace, name);
+  const account = requireMatchingAccount(request, target, services);
   const { uid } = account.metadata;
-  if (metadata.uid && metadata.uid !== uid)
-    throw conflict(
-      { group: SUBJECT.group, resource: SUBJECT.kind },
-      name,
-      `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`,
-    );
+  const { metadata, spec } = request;
   if (!spec.audiences?.length) spec.audiences = [...tokens.audiences];
   const now = services.now();
   Object.assign(metadata, { name, namespace, uid, creationTimestamp: timestamp(now) });
   request.status = undefined;
+
   const errors = tokenRequest.validate?.(request, services.kinds.release) ?? [];
   if (errors.length) throw invalid(SUBJECT, "", errors);
   services.admission.validate(attributes, ctx, services);
@@ -81,6 +72,27 @@ function createToken(
   ctx.annotate?.("authentication.kubernetes.io/issued-credential-id", credential);
   request.status = { token, expirationTimestamp: timestamp(now + seconds * 1000) };
   return objectResponse(201, canonicalize(tokenRequest, request));
+}
+
+/** Returns the service account in the URL. Throws if the TokenRequest's metadata has a different name or UID. */
+function requireMatchingAccount(
+  { metadata }: TokenRequest,
+  { namespace, name }: RequestTarget,
+  services: DecisionServices,
+): ServiceAccount {
+  if (metadata.name && metadata.name !== name)
+    throw invalid(SUBJECT, name, [
+      invalidField("metadata.name", metadata.name, "must match the service account name if specified"),
+    ]);
+  const account = requireObject(services, SERVICE_ACCOUNTS, namespace, name);
+  const { uid } = account.metadata;
+  if (metadata.uid && metadata.uid !== uid)
+    throw conflict(
+      { group: SUBJECT.group, resource: SUBJECT.kind },
+      name,
+      `the UID in the token request (${metadata.uid}) does not match the UID of the service account (${uid})`,
+    );
+  return account;
 }
 
 function requireObject<T extends ApiObject>(
@@ -111,7 +123,8 @@ function resolveBoundObject(
     const hint = isGated ? " (feature gate APIServerWebhookAuthenticationToken is disabled)" : "";
     throw badRequest(`cannot bind token to object of type ${group}/${version}, Kind=${kind}${hint}`);
   }
-  // The first entry is the referenced object. For a pod, its node follows.
+
+  // `bound` is `{ secret }`, `{ node }` or `{ pod, node }`, so its first value is always the referenced object.
   const [object] = Object.values(bound) as [ApiObject];
   const { uid: actual } = object.metadata;
   if (uid && uid !== actual)

@@ -33,14 +33,11 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
   /** Runs extra authorization for an update. `old` must not be modified. */
   authorizeUpdate?(object: T, old: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
   /**
-   * Computes the response for a create-only kind that is never stored. The object is defaulted and admitted, and may be
-   * modified.
+   * Computes the response for a kind that is never stored, such as SubjectAccessReview. `object` has passed defaulting
+   * and admission, and may be modified.
    */
   review?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
-  /**
-   * Lists the objects of a kind that is computed instead of stored. The hook may apply the query's selection, but need
-   * not.
-   */
+  /** Lists the objects of a kind that is computed instead of stored. Filtering by the query's selectors is optional. */
   computed?(query: ComputedQuery): readonly T[];
   /**
    * Handles a POST for a kind that is not stored, and returns the response. `object` is already decoded, and its
@@ -53,12 +50,16 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    */
   beforeDelete?(target: RequestTarget): void;
   /**
-   * Adds fields that upstream stores but hides from reads, before an update. Returns a new object, or `current` itself.
+   * Runs before an update, and adds the fields that upstream stores but hides from reads. Returns a new object, or
+   * `current` if there is nothing to add.
    */
   restoreHiddenFields?(current: T): T;
-  /** Runs before a new object is prepared and validated. May edit it. */
+  /** Runs before a new object is prepared and validated. May modify the object. */
   beginCreate?(object: T, ctx: RequestContext, services: DecisionServices): void;
-  /** Runs before a changed object is prepared and validated; `subresource` is "" for the object itself. May edit it. */
+  /**
+   * Runs before an updated object is prepared and validated. May modify `object`. `subresource` is "" for the main
+   * resource.
+   */
   beginUpdate?(object: T, old: T, subresource: string, ctx: RequestContext, services: DecisionServices): void;
   /** Returns extra validation errors, which are listed before the strategy's. `old` is set on updates. */
   validate?(
@@ -74,8 +75,8 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    */
   writeRelated?(old: T | undefined, next: T | undefined, services: DecisionServices): void;
   /**
-   * Overrides deletion by returning an object to store instead. Return the current object for no change, or undefined
-   * to delete normally. `options` are those passed to admission.
+   * Can turn a deletion into an update. Return `{ put }` to store that object instead of deleting, `{ put: current }`
+   * to change nothing, or undefined to delete normally. The returned `options` are passed to admission.
    */
   beginDelete?(
     current: T,
@@ -84,8 +85,8 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
     services: DecisionServices,
   ): { readonly put: T; readonly options?: DeleteParameters } | undefined;
   /**
-   * Runs after an object was removed (not for dry runs). The client does not get its errors, because the object is
-   * already gone.
+   * Runs after an object was removed, except in a dry run. Errors from this hook are not reported to the client,
+   * because the object is already gone.
    */
   afterDelete?(object: T, ctx: RequestContext, services: Services): Promise<void>;
   /**
@@ -93,7 +94,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    * also needs an empty spec.finalizers.
    */
   canDelete?(object: T): boolean;
-  /** POST handlers for action subresources, keyed by name. */
+  /** The POST handlers of subresources that perform an action, such as `token`, keyed by subresource name. */
   readonly connect?: Readonly<
     Record<
       string,

@@ -50,14 +50,15 @@ interface CardTargets {
 /** Centres each card on its targets. Cards without targets go below the others. */
 function placeBesideTargets(cards: readonly CardTargets[]): MapCard[] {
   // Deduplicate positions, so that the pods of a collapsed section count once.
-  const connected = cards.flatMap((card) =>
-    card.middles.length > 0 ? { ...card, middle: mean([...new Set(card.middles)]) } : [],
-  );
-  const unconnected = cards.flatMap((card) => (card.middles.length > 0 ? [] : { ...card, middle: 0 }));
+  const connected = cards
+    .filter(({ middles }) => middles.length > 0)
+    .map((card) => ({ ...card, middle: mean([...new Set(card.middles)]) }));
+  const unconnected = cards.filter(({ middles }) => middles.length === 0).map((card) => ({ ...card, middle: 0 }));
   return placeWithoutOverlap([...connected.sort((a, b) => a.middle - b.middle), ...unconnected]);
 }
 
 interface PodPositions {
+  /** The vertical centre of a pod, or undefined if it is not on the map. */
   readonly podMiddleOf: (pod: string) => number | undefined;
   /** The vertical centres of a Service's workloads, including those without pods. */
   readonly backendMiddlesOf: (service: string) => readonly number[];
@@ -71,8 +72,9 @@ export function placeServicesAndIngresses(
   const targets = visibleServices.map(({ key, service, condition, endpoints }): CardTargets => {
     const middles = endpoints.flatMap((pod) => podMiddleOf(pod.key) ?? []);
     // A card has an extra line if its Service is not serving. The selected Service also lists its selector.
-    const extraLines =
-      Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
+    const conditionLines = condition === "serving" ? 0 : 1;
+    const selectorLines = key === selected?.key ? Math.max(1, selectorOf(service).length) : 0;
+    const extraLines = conditionLines + selectorLines;
     return {
       key,
       height: TALL_CARD_HEIGHT + extraLines * LINE_HEIGHT,
@@ -80,6 +82,7 @@ export function placeServicesAndIngresses(
     };
   });
   const placed = placeBesideTargets(targets);
+
   const serviceMiddles = new Map(placed.map(({ key, top, height }) => [key, top + (height - GAP) / 2]));
   const ingressTargets = ingresses.slice(0, MAX_CARDS).map((ingress) => ({
     key: ingress.key,

@@ -54,8 +54,10 @@ async function reply(process: Process, handler: AgnhostHandler, body: Buffer): P
     await log(process, review, "E", "main.go:114");
     return httpError(review, 400);
   }
+
   const { kind, apiVersion, request } = review;
   const verdict = request && (await handler(request, process));
+  // "forever" simulates a webhook that hangs and never responds.
   if (verdict === "forever") return process.until(new Promise<never>(() => {}));
   // For an unexpected request, upstream's handler panics, which closes the connection without a response.
   if (!verdict) return CLOSE_CONNECTION;

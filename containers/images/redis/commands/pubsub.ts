@@ -7,11 +7,12 @@ import { encode, type RedisReply } from "../protocol.js";
  * last reply, and sends the earlier ones directly.
  */
 const subscriptionCommand =
-  (replyType: string, list: "channels" | "patterns", isSubscribing: boolean): RedisHandler =>
+  (replyType: string, list: "channels" | "patterns", action: "add" | "delete"): RedisHandler =>
   ({ session }, ...names) => {
+    // Unsubscribing without names removes all subscriptions.
     const targets = names.length > 0 ? names : [...session[list]];
     const replies = targets.map((name): RedisReply => {
-      if (isSubscribing) session[list].add(name);
+      if (action === "add") session[list].add(name);
       else session[list].delete(name);
       return [replyType, name, session.channels.size + session.patterns.size];
     });
@@ -36,17 +37,16 @@ function publish({ server }: RedisCall, channel: string, message: string): numbe
 
 export const PUBSUB: CommandGroup = {
   reads: {
-    "PSUBSCRIBE pattern ...": subscriptionCommand("psubscribe", "patterns", true),
+    "PSUBSCRIBE pattern ...": subscriptionCommand("psubscribe", "patterns", "add"),
     "PUBLISH channel message": (call, channel, message) => {
+      const { server, session } = call;
       // A master forwards the message to its replicas, so that their subscribers receive it too.
-      if (!call.server.link.master)
-        call.server.replicas.propagate(
-          call.server.stream.encodeCommand(call.session.db, ["PUBLISH", channel, message]),
-        );
+      const isMaster = !server.link.master;
+      if (isMaster) server.replicas.propagate(server.stream.encodeCommand(session.db, ["PUBLISH", channel, message]));
       return publish(call, channel, message);
     },
-    "PUNSUBSCRIBE ...": subscriptionCommand("punsubscribe", "patterns", false),
-    "SUBSCRIBE channel ...": subscriptionCommand("subscribe", "channels", true),
-    "UNSUBSCRIBE ...": subscriptionCommand("unsubscribe", "channels", false),
+    "PUNSUBSCRIBE ...": subscriptionCommand("punsubscribe", "patterns", "delete"),
+    "SUBSCRIBE channel ...": subscriptionCommand("subscribe", "channels", "add"),
+    "UNSUBSCRIBE ...": subscriptionCommand("unsubscribe", "channels", "delete"),
   },
 };

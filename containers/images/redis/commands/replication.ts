@@ -2,22 +2,27 @@ import { type CommandGroup, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
 import { describeClient } from "./connection.js";
 
+/** Implements `REPLICAOF NO ONE`. */
+function promoteToMaster({ link, stream, log }: RedisCall["server"], requesterNote: string): void {
+  link.setMaster(undefined);
+  stream.rotateId();
+  log(
+    "*",
+    `Setting secondary replication ID to ${stream.formerId}, valid up to offset: ${stream.formerEnd}. New replication ID is ${stream.id}`,
+  );
+  log("*", `MASTER MODE enabled ${requesterNote}`);
+}
+
 function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   const { server, session } = call;
   const { link, stream, log } = server;
   if (server.cluster) throw new RedisError("ERR REPLICAOF not allowed in cluster mode.");
   const requesterNote = `(user request from '${describeClient(session, call)}')`;
   if (host.toUpperCase() === "NO" && port.toUpperCase() === "ONE") {
-    if (!link.master) return OK;
-    link.setMaster(undefined);
-    stream.rotateId();
-    log(
-      "*",
-      `Setting secondary replication ID to ${stream.formerId}, valid up to offset: ${stream.formerEnd}. New replication ID is ${stream.id}`,
-    );
-    log("*", `MASTER MODE enabled ${requesterNote}`);
+    if (link.master) promoteToMaster(server, requesterNote);
     return OK;
   }
+
   const portNumber = parseInteger(port, "ERR Invalid master port");
   if (portNumber < 0 || portNumber > 65_535) throw new RedisError("ERR Invalid master port");
   if (link.master?.host === host && link.master.port === portNumber) {
@@ -27,6 +32,7 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
     );
     return OK;
   }
+
   if (!link.master) {
     stream.hasBacklog = true;
     const reason = "I may be able to synchronize with the new master with just a partial transfer.";

@@ -16,7 +16,7 @@ export const TRANSACTIONS: CommandGroup = {
       session.hasQueueError = false;
       if (hasQueueError) throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
       session.isInTransaction = true;
-      // blocking commands return immediately in a transaction
+      // No reply is a promise here, because blocking commands return immediately in a transaction.
       const replies = queue.map((words) => (server.handleCommand(session, words) ?? null) as RedisReply);
       session.isInTransaction = false;
       return replies;

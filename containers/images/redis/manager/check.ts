@@ -17,6 +17,28 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
   await manager.print(`${(keys / SLOTS).toFixed(2)} keys per slot on average.\n`);
 }
 
+/** `CLUSTER NODES` shows a slot that is being moved as `[SLOT->-ID]` on its source, and `[SLOT-<-ID]` on its target. */
+const MOVE_DIRECTIONS = [
+  { arrow: "->-", state: "migrating" },
+  { arrow: "-<-", state: "importing" },
+];
+
+/** Reports the slots that are being moved between nodes. Redis calls them open slots. */
+async function reportOpenSlots(manager: ClusterManager): Promise<void> {
+  await manager.log("info", ">>> Check for open slots...");
+  const openSlots = new Set<string>();
+  for (const node of manager.nodes) {
+    for (const { arrow, state } of MOVE_DIRECTIONS) {
+      const slots = node.moves.filter((move) => move.includes(arrow)).map((move) => move.slice(1, move.indexOf(arrow)));
+      for (const slot of slots) openSlots.add(slot);
+      if (slots.length > 0)
+        await manager.reportError(`[WARNING] Node ${hostPortOf(node)} has slots in ${state} state ${slots.join()}.`);
+    }
+  }
+  if (openSlots.size > 0)
+    await manager.log("error", `[WARNING] The following slots are open: ${[...openSlots].join()}.`);
+}
+
 /** Checks the cluster, and returns false if it has problems. */
 export async function check(manager: ClusterManager, isQuiet = false): Promise<boolean> {
   const { nodes } = manager;
@@ -25,21 +47,9 @@ export async function check(manager: ClusterManager, isQuiet = false): Promise<b
   if (!isQuiet) await manager.print(nodes.map((node) => manager.describe(node)).join(""));
   if (await manager.isConsistent()) await manager.log("ok", "[OK] All nodes agree about slots configuration.");
   else await manager.reportError("[ERR] Nodes don't agree about configuration!");
-  await manager.log("info", ">>> Check for open slots...");
-  // An open slot is one that is being moved. `CLUSTER NODES` shows it as `[SLOT->-ID]` or `[SLOT-<-ID]`.
-  const openSlots = new Set<string>();
-  for (const node of nodes)
-    for (const [arrow, state] of [
-      ["->-", "migrating"],
-      ["-<-", "importing"],
-    ]) {
-      const slots = node.moves.filter((move) => move.includes(arrow)).map((move) => move.slice(1, move.indexOf(arrow)));
-      for (const slot of slots) openSlots.add(slot);
-      if (slots.length > 0)
-        await manager.reportError(`[WARNING] Node ${hostPortOf(node)} has slots in ${state} state ${slots.join()}.`);
-    }
-  if (openSlots.size > 0)
-    await manager.log("error", `[WARNING] The following slots are open: ${[...openSlots].join()}.`);
+
+  await reportOpenSlots(manager);
+
   await manager.log("info", ">>> Check slots coverage...");
   const covered = new Set(nodes.flatMap(({ slots }) => [...slots])).size;
   if (covered === SLOTS) await manager.log("ok", `[OK] All ${SLOTS} slots covered.`);

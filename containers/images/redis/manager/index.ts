@@ -12,18 +12,22 @@ import { ClusterManager, hostPortOf, ManagerError } from "./nodes.js";
 import { rebalance, reshard } from "./reshard.js";
 
 interface ManagerCommand {
-  /** The minimum number of arguments. `max` is the maximum, if there is one. */
+  /** The minimum number of arguments. */
   readonly min: number;
+  /** The maximum number of arguments. Default: no limit. */
   readonly max?: number;
   /** Runs the subcommand. If it resolves to false, redis-cli exits with code 1. */
   run(manager: ClusterManager, args: readonly string[]): Promise<boolean>;
 }
 
+/** Implements `--cluster call`, which runs a Redis command on every node. */
 async function call(manager: ClusterManager, [address, ...args]: readonly string[]): Promise<boolean> {
   await manager.load(...parseAddress([address]));
   await manager.print(`>>> Calling ${args.join(" ")}\n`);
   for (const node of manager.nodes) {
-    if (manager.option(node.main ? "only-masters" : "only-replicas") !== undefined) continue;
+    const isReplica = Boolean(node.main);
+    const isExcluded = manager.option(isReplica ? "only-masters" : "only-replicas") !== undefined;
+    if (isExcluded) continue;
     await manager.print(`${hostPortOf(node)}: ${formatRawReply(await node.client.request(args))}\n`);
   }
   return true;
@@ -68,6 +72,7 @@ export async function manage(
   if (!command) return writeAndReturn(process.stderr, "Unknown --cluster subcommand\n", 1);
   if (args.length < command.min || args.length > (command.max ?? Number.POSITIVE_INFINITY))
     return writeAndReturn(process.stderr, "[ERR] Wrong number of arguments for specified --cluster sub command\n", 1);
+
   const manager = new ClusterManager(process, options);
   try {
     return (await command.run(manager, args)) ? 0 : 1;

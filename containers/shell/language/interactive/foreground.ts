@@ -9,7 +9,7 @@ import { TerminalGate } from "./gate.js";
 const STOPPED_STATUS = 148;
 
 /**
- * Puts a gate in front of the shell's terminal, so that ^Z can suspend a program's I/O. Returns the gate and the
+ * Wraps the shell's terminal in a `TerminalGate`, which holds back a program's I/O after ^Z. Returns the gate and the
  * program's descriptors, or undefined if the shell is not interactive or has no terminal.
  */
 export function createTerminalGate({
@@ -46,12 +46,16 @@ export async function waitInForeground(
   const stopped = new Promise<undefined>((resolve) => {
     terminal.stop = () => resolve(undefined);
   });
+
   try {
     const status = await shell.process.until(Promise.race([last.exited, stopped]));
     if (status !== undefined) return status;
+
+    // The user pressed ^Z. The job is already listed if it was resumed with `fg`.
     gate.setState("stopped");
     const job = shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, text, gate);
-    await shell.print(`\n${formatJobLine(shell, job, describeJobState(job), "+")}`);
+    const currentJobMarker = "+";
+    await shell.print(`\n${formatJobLine(shell, job, describeJobState(job), currentJobMarker)}`);
     return STOPPED_STATUS;
   } finally {
     for (const { pid } of children) terminal.groups.delete(pid);

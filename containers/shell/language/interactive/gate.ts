@@ -6,8 +6,9 @@ import type { ByteSink, ByteSource, Descriptor, Terminal } from "../../../kernel
 
 export type OpenedTerminal = Descriptor & { readonly terminal: Terminal };
 
+/** A read or write that has not finished yet. */
 interface GateCall {
-  readonly isRead: boolean;
+  readonly direction: "read" | "write";
   begin(): void;
   /** Cancels the call in progress. Undefined while the call is held back. */
   cancel: (() => void) | undefined;
@@ -22,11 +23,23 @@ export class TerminalGate {
   constructor(inner: OpenedTerminal) {
     const { source, sink, terminal } = inner;
     const gatedSource: ByteSource | undefined = source && {
-      read: (done) => this.call(true, (finish) => source.read((bytes) => finish(() => done(bytes)))),
+      read: (done) =>
+        this.whenAllowed("read", (onFinished) =>
+          source.read((bytes) => {
+            onFinished();
+            done(bytes);
+          }),
+        ),
       unread: (bytes) => source.unread(bytes),
     };
     const gatedSink: ByteSink | undefined = sink && {
-      write: (bytes, done) => this.call(false, (finish) => sink.write(bytes, (isRead) => finish(() => done(isRead)))),
+      write: (bytes, done) =>
+        this.whenAllowed("write", (onFinished) =>
+          sink.write(bytes, (isOpen) => {
+            onFinished();
+            done(isOpen);
+          }),
+        ),
     };
     this.descriptor = {
       ...(gatedSource ? { source: gatedSource } : {}),
@@ -46,32 +59,30 @@ export class TerminalGate {
     this.canRead = state === "foreground";
     this.canWrite = state !== "stopped";
     for (const call of [...this.calls]) {
-      if (!call.cancel && this.allows(call)) call.begin();
-      // Cancel a read in progress, and restart it when the job returns to the foreground. Writes in progress continue.
-      else if (call.cancel && call.isRead && !this.canRead) {
+      if (!call.cancel && this.allows(call)) {
+        call.begin();
+      } else if (call.cancel && call.direction === "read" && !this.canRead) {
+        // Cancel the read in progress. It restarts when the job returns to the foreground. Writes are never cancelled.
         call.cancel();
         call.cancel = undefined;
       }
     }
   }
 
-  private allows({ isRead }: GateCall): boolean {
-    return isRead ? this.canRead : this.canWrite;
+  private allows({ direction }: GateCall): boolean {
+    return direction === "read" ? this.canRead : this.canWrite;
   }
 
   /**
-   * Performs a read or write once the job's state allows it. `run` starts the operation, passes its completion to
-   * `finish`, and returns a function that cancels it.
+   * Performs a read or write once the job's state allows it. `start` must begin the operation, call `onFinished` when
+   * it completes, and return a function that cancels it.
    */
-  private call(isRead: boolean, run: (finish: (notify: () => void) => void) => () => void): () => void {
+  private whenAllowed(direction: GateCall["direction"], start: (onFinished: () => void) => () => void): () => void {
     const call: GateCall = {
-      isRead,
+      direction,
       cancel: undefined,
       begin: () => {
-        call.cancel = run((notify) => {
-          this.calls.delete(call);
-          notify();
-        });
+        call.cancel = start(() => this.calls.delete(call));
       },
     };
     this.calls.add(call);

@@ -3,7 +3,7 @@ import { tryCall } from "../../complain.js";
 import { decode, encode } from "../bytes.js";
 import type { Shell } from "../shell.js";
 
-/** Bash's HISTSIZE. */
+/** Bash's default for HISTSIZE, the number of lines that the history keeps. */
 const DEFAULT_HISTSIZE = 500;
 /** The history file is truncated on load only if it exceeds HISTFILESIZE by more than this many lines. */
 const MAX_EXCESS_LINES = 500;
@@ -47,7 +47,7 @@ export function loadHistory(shell: Shell, history: CommandHistory): void {
   const kept = lines.slice(-max);
   if (lines.length > max + MAX_EXCESS_LINES)
     tryCall(() => shell.process.files.write(path, encode(`${kept.join("\n")}\n`)));
-  for (const line of kept) history.add(line, "", readSizeVariable(shell, "HISTSIZE"));
+  for (const line of kept) history.add(line, /* histControl */ "", readSizeVariable(shell, "HISTSIZE"));
 }
 
 /** Joins a multi-line command into one line if that keeps its meaning, like bash's `cmdhist`. */

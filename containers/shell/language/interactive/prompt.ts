@@ -7,19 +7,18 @@ import { ShellParser } from "../parser.js";
 import type { Shell } from "../shell.js";
 import { drive } from "../steps.js";
 
-export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<string> {
+/** Returns the working directory, with the home directory shortened to `~`. */
+function displayedFolder(shell: Shell): string {
+  const home = shell.get("HOME") ?? "";
+  const directory = logicalWorkingDir(shell);
+  const isInHome = home.length > 1 && (directory === home || directory.startsWith(`${home}/`));
+  return isInHome ? `~${directory.slice(home.length)}` : directory;
+}
+
+/** Replaces the backslash escapes of a prompt, such as `\w` and `\033`. */
+function replaceEscapes(shell: Shell, text: string): string {
   const { machine, files } = shell.process;
   const isRoot = files.user.uid === 0;
-  // The default PS1 of dash, ash and bash.
-  const fallback = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
-  const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
-  const displayedFolder = (): string => {
-    const home = shell.get("HOME") ?? "";
-    const directory = logicalWorkingDir(shell);
-    return home.length > 1 && (directory === home || directory.startsWith(`${home}/`))
-      ? `~${directory.slice(home.length)}`
-      : directory;
-  };
   const date = (format: string) => (): string => strftime(format, shell.process.now(), parseTimeZone(shell.get("TZ")));
   const escapes: Readonly<Record<string, () => string>> = {
     "!": () => String((shell.history?.first ?? 1) + (shell.history?.lines.length ?? 0)),
@@ -29,7 +28,7 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
     A: date("%H:%M"),
     H: () => machine.hostname,
     T: date("%I:%M:%S"),
-    W: () => displayedFolder().replace(/.*\/(?=.)/, ""),
+    W: () => displayedFolder(shell).replace(/.*\/(?=.)/, ""), // the last path segment
     a: () => "\x07",
     d: date("%a %b %d"),
     e: () => "\x1b",
@@ -39,15 +38,25 @@ export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<s
     s: () => shell.name,
     t: date("%H:%M:%S"),
     u: () => shell.get("USER") ?? (isRoot ? "root" : String(files.user.uid)),
-    w: displayedFolder,
+    w: () => displayedFolder(shell),
   };
-  // Replace backslash escapes such as `\w`. Dash does not support them.
-  const escaped = shell.isDash
-    ? text
-    : text.replace(/\\(?:([0-7]{3})|(.))/g, (match, octal?: string, letter?: string) => {
-        if (octal) return String.fromCharCode(Number.parseInt(octal, 8));
-        return letter && Object.hasOwn(escapes, letter) ? escapes[letter]().replace(/[\\$`]/g, "\\$&") : match;
-      });
-  // Expand variables and commands as in a here-document. The values inserted above were escaped to survive this.
+
+  return text.replace(/\\(?:([0-7]{3})|(.))/g, (match, octal?: string, letter?: string) => {
+    if (octal) return String.fromCharCode(Number.parseInt(octal, 8));
+    if (!letter || !Object.hasOwn(escapes, letter)) return match;
+    // Protect the inserted value from the variable and command expansion that follows.
+    return escapes[letter]().replace(/[\\$`]/g, "\\$&");
+  });
+}
+
+export async function expandPrompt(shell: Shell, name: "PS1" | "PS2"): Promise<string> {
+  const isRoot = shell.process.files.user.uid === 0;
+  // The default PS1 of dash, ash and bash.
+  const fallback = [isRoot ? "# " : "$ ", "\\w \\$ ", "\\u@\\h:\\w\\$ "] as const;
+  const text = shell.get(name) ?? (name === "PS1" ? forDialect(fallback, shell.dialect) : "> ");
+
+  // Dash does not support backslash escapes.
+  const escaped = shell.isDash ? text : replaceEscapes(shell, text);
+  // Expand variables and commands as in a here-document.
   return drive(expandToString(shell, new ShellParser("", { dialect: shell.dialect }).parseHereDocBody(escaped)));
 }

@@ -11,8 +11,10 @@ export interface Transfer {
   readonly sent: number;
   readonly redirects: number;
   readonly seconds: number;
+  /** The exit code of curl. */
   readonly code: number;
   readonly error: string;
+  /** The output file, if any. */
   readonly path: string | undefined;
 }
 
@@ -51,6 +53,7 @@ const VALUES: Readonly<Record<string, (transfer: Transfer) => string | number>> 
 };
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "\\": "\\" };
 
+/** Replaces `%{variable}`, `%%` and backslash escapes in `format`. Unknown variables are left as they are. */
 export const writeOut = (format: string, transfer: Transfer): string =>
   format.replace(/%\{(\w+)\}|%%|\\([nrt\\])/g, (match, name: string | undefined, letter: string | undefined) => {
     if (letter !== undefined) return ESCAPES[letter];

@@ -39,9 +39,10 @@ export function binary(operator: string): AwkInstruction {
 
 function concatenate(machine: AwkMachine): void {
   const right = machine.popText();
-  const text = machine.popText() + right;
+  const left = machine.popText();
+  const text = left + right;
   if (text.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
-  machine.memory.recordWrite(STRING_OVERHEAD + Math.min(right.length, text.length - right.length));
+  machine.memory.recordWrite(STRING_OVERHEAD + Math.min(left.length, right.length));
   machine.push(text);
 }
 

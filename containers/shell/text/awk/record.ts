@@ -16,9 +16,11 @@ export function splitFields(
   if (text === "") return [];
   if (separator === "") return [...text];
   if (typeof separator === "string" && separator.length === 1 && separator !== "\\") return text.split(separator);
+
   const regex = typeof separator === "string" ? toRegex(separator) : separator;
   const parts: string[] = [];
   let from = 0;
+  // Advance by at least one character after each match, because a match may be empty.
   for (let match = regex.find(text); match; match = regex.find(text, Math.max(match.end, match.start + 1))) {
     if (match.end === match.start) continue;
     parts.push(text.slice(from, match.start));
@@ -26,6 +28,12 @@ export function splitFields(
   }
   parts.push(text.slice(from));
   return parts;
+}
+
+function separatorOrNewline(separator: string): ReturnType<typeof toRegex> {
+  // A single character is matched literally. A longer separator is already a regular expression.
+  const pattern = separator.length === 1 ? `[${separator}]` : separator;
+  return toRegex(`${pattern}|\n`);
 }
 
 /**
@@ -98,10 +106,7 @@ export class RecordFields {
       const separator = toText(this.variables.FS.value as AwkValue, "%.6g");
       // If RS is empty, records are paragraphs. A newline then separates fields, in addition to FS.
       const isParagraph = this.variables.RS.value === "" && separator !== " ";
-      const parts = splitFields(
-        this.text,
-        isParagraph ? toRegex(`${separator.length === 1 ? `[${separator}]` : separator}|\n`) : separator,
-      );
+      const parts = splitFields(this.text, isParagraph ? separatorOrNewline(separator) : separator);
       this.fields = parts.map((part) => new InputText(part));
     }
     return this.fields;

@@ -14,6 +14,7 @@ export type AwkExpression =
   | { readonly kind: "assign"; readonly operator: string; readonly to: AwkTarget; readonly value: AwkExpression }
   /** An increment or decrement, such as `i++` or `--i`. */
   | { readonly kind: "step"; readonly delta: 1 | -1; readonly isPrefix: boolean; readonly to: AwkTarget }
+  /** The conditional operator: `a ? b : c`. */
   | {
       readonly kind: "choice";
       readonly condition: AwkExpression;
@@ -56,6 +57,7 @@ export type AwkStatement =
       readonly body: AwkStatement;
       readonly isDoWhile?: true;
     }
+  /** `for (name in array)`. */
   | { readonly kind: "each"; readonly name: string; readonly array: string; readonly body: AwkStatement }
   | { readonly kind: "delete"; readonly name: string; readonly keys?: readonly AwkExpression[] }
   | { readonly kind: "exit" | "return"; readonly value?: AwkExpression }

@@ -13,8 +13,8 @@ export type AwkValue = number | string | InputText | undefined;
 export type AwkArray = Map<string, AwkValue>;
 
 /**
- * The value of a function parameter whose argument was an unset variable. It refers to the caller's variable, which
- * becomes an array too if the function uses the parameter as one.
+ * The value of a function parameter whose argument was an unset variable. `cell` is that variable. If the function uses
+ * the parameter as an array, the caller's variable becomes the same array.
  */
 export class Untyped {
   constructor(readonly cell: AwkVariable) {}
@@ -36,8 +36,9 @@ export function toNumber(value: AwkValue): number {
 export function toText(value: AwkValue, format: string): string {
   if (typeof value === "string") return value;
   if (typeof value !== "number") return value === undefined ? "" : value.text;
-  if (Number.isInteger(value)) return Math.abs(value) < 1e16 ? String(value || 0) : formatNumber("%d", value);
-  return formatNumber(format, value);
+  if (!Number.isInteger(value)) return formatNumber(format, value);
+  // `|| 0` turns negative zero into zero.
+  return Math.abs(value) < 1e16 ? String(value || 0) : formatNumber("%d", value);
 }
 
 const isNumeric = (value: AwkValue): boolean =>
@@ -59,6 +60,7 @@ export function requireScalar({ value }: AwkVariable): AwkValue {
   return value instanceof Untyped ? undefined : value;
 }
 
+/** Returns a variable's array, and creates the array if the variable is still unset. */
 export function requireArray(cell: AwkVariable): AwkArray {
   const { value } = cell;
   if (value instanceof Map) return value;
@@ -72,9 +74,9 @@ export function requireArray(cell: AwkVariable): AwkArray {
 export function estimateSize(value: AwkVariable["value"]): number {
   if (typeof value === "string") return textSize(value);
   if (value instanceof InputText) return value.text.length + STRING_OVERHEAD;
+  if (!(value instanceof Map)) return 0;
   let size = 0;
-  if (value instanceof Map)
-    for (const [key, element] of value) size += ENTRY_OVERHEAD + key.length + estimateSize(element);
+  for (const [key, element] of value) size += ENTRY_OVERHEAD + key.length + estimateSize(element);
   return size;
 }
 

@@ -5,10 +5,14 @@
 import { type Decimal, fromInteger, integerRoot, rescale } from "./number.js";
 
 type Series = (x: bigint, unit: bigint) => bigint;
+/** The extra decimal places that are computed, so that rounding errors do not reach the result. */
 const GUARD_DIGITS = 20;
 const MAX_TERMS = 100_000n;
 
-/** Sums a series until its terms round to 0. */
+/**
+ * Sums a series until its terms round to 0. `next` computes term `i` from the previous one. `toSummand` can adjust a
+ * term before it is added, without affecting later terms.
+ */
 function sumSeries(
   first: bigint,
   next: (term: bigint, i: bigint) => bigint,
@@ -33,8 +37,9 @@ const oddSum = (x: bigint, square: bigint, unit: bigint): bigint =>
 
 const exponential: Series = (x, unit) => {
   // Use exp(x) = exp(x / 2)²: halve x until it is small, sum the series, then square the sum once for each halving.
+  const magnitude = x < 0n ? -x : x;
   let halvings = 0n;
-  while ((x < 0n ? -x : x) >> halvings > unit) halvings++;
+  while (magnitude >> halvings > unit) halvings++;
   let result = sumSeries(unit, (term, i) => (term * x) / ((unit * i) << halvings));
   for (let i = 0n; i < halvings; i++) result = (result * result) / unit;
   return result;
@@ -60,8 +65,9 @@ const logarithm: Series = (x, unit) => {
 
 /** Builds the Taylor series for sine or cosine, which differ only in their first term and divisors. */
 const sineOrCosine =
-  (isSine: boolean): Series =>
+  (name: "sine" | "cosine"): Series =>
   (x, unit) => {
+    const isSine = name === "sine";
     // Reduce modulo 2π, which is 8·atan(1).
     const reduced = x % (8n * arctangent(unit, unit));
     const square = (-reduced * reduced) / unit;
@@ -74,11 +80,10 @@ const sineOrCosine =
 const withGuardDigits =
   (series: Series) =>
   (value: Decimal, scale: number): Decimal => {
-    const resultScale = scale + GUARD_DIGITS;
-    return rescale(
-      { digits: series(rescale(value, resultScale).digits, 10n ** BigInt(resultScale)), scale: resultScale },
-      scale,
-    );
+    const workingScale = scale + GUARD_DIGITS;
+    const unit = 10n ** BigInt(workingScale);
+    const digits = series(rescale(value, workingScale).digits, unit);
+    return rescale({ digits, scale: workingScale }, scale);
   };
 
 export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {
@@ -88,7 +93,7 @@ export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) =>
     value.digits > 0n
       ? withGuardDigits(logarithm)(value, scale)
       : rescale(fromInteger(1n - 10n ** BigInt(scale)), scale),
-  s: withGuardDigits(sineOrCosine(true)),
-  c: withGuardDigits(sineOrCosine(false)),
+  s: withGuardDigits(sineOrCosine("sine")),
+  c: withGuardDigits(sineOrCosine("cosine")),
   a: withGuardDigits(arctangent),
 };

@@ -25,15 +25,13 @@ export type FieldType =
   | { readonly list: FieldType }
   | { readonly pick: (value: unknown) => { readonly field: number; readonly type: FieldType } };
 
-/**
- * Maps JSON keys to the field numbers and types of a gnostic message. Keys that start with "x-" are written to the
- * field `extensions`. If the message represents a map, every other unlisted key is written to the field `rest`, as a
- * map entry.
- */
+/** Maps the keys of a JSON object to the fields of a gnostic message. */
 export interface MessageType {
-  readonly fields: Readonly<Record<string, readonly [number, FieldType]>>;
+  readonly fields: Readonly<Record<string, readonly [fieldNumber: number, type: FieldType]>>;
+  /** The number of the field that stores the keys that start with "x-". */
   readonly extensions?: number;
-  readonly rest?: readonly [number, FieldType];
+  /** For a message that represents a map: the field that stores all other keys, as map entries. */
+  readonly rest?: readonly [fieldNumber: number, valueType: FieldType];
 }
 
 export type Messages = Readonly<Record<string, MessageType>>;
@@ -48,27 +46,28 @@ export function encode(messages: Messages, name: string, value: unknown): Buffer
 function writeMessage(messages: Messages, writer: OpenApiWriter, name: string, value: unknown): void {
   const type = messages[name];
   if (!type) throw new Error(`no message ${name}`);
-  const fields: (readonly [number: number, put: () => void])[] = [];
+
+  const fields: { readonly fieldNumber: number; write(): void }[] = [];
   for (const [key, entry] of Object.entries(value as OpenApiDocument)) {
     if (entry === undefined) continue;
     const known = Object.hasOwn(type.fields, key) ? type.fields[key] : undefined;
     const { extensions, rest } = type;
     if (known) {
       const [fieldNumber, fieldType] = known;
-      fields.push([fieldNumber, () => writeField(messages, writer, fieldNumber, fieldType, entry)]);
-    } else if (extensions !== undefined && key.startsWith("x-"))
-      fields.push([
-        extensions,
-        () => writer.nested(extensions, () => writeMapEntry(messages, writer, key, "any", entry)),
-      ]);
-    else if (rest) {
+      fields.push({ fieldNumber, write: () => writeField(messages, writer, fieldNumber, fieldType, entry) });
+    } else if (extensions !== undefined && key.startsWith("x-")) {
+      const writeEntry = (): void => writeMapEntry(messages, writer, key, "any", entry);
+      fields.push({ fieldNumber: extensions, write: () => writer.nested(extensions, writeEntry) });
+    } else if (rest) {
       const [fieldNumber, valueType] = rest;
       const writeEntry = (): void => writeMapEntry(messages, writer, key, valueType, entry);
-      fields.push([fieldNumber, () => writer.nested(fieldNumber, writeEntry)]);
+      fields.push({ fieldNumber, write: () => writer.nested(fieldNumber, writeEntry) });
     } else throw new Error(`${name} has no field ${key}`);
   }
+
   // Write the fields in order of field number, as Go does.
-  for (const [, put] of fields.sort(([a], [b]) => a - b)) put();
+  fields.sort((a, b) => a.fieldNumber - b.fieldNumber);
+  for (const field of fields) field.write();
 }
 
 /** Writes a map entry, with the key in field 1 and the value in field 2. */
@@ -77,13 +76,16 @@ function writeMapEntry(messages: Messages, writer: OpenApiWriter, key: string, t
   writeField(messages, writer, 2, type, value);
 }
 
+/** The number of the `yaml` field in gnostic's `Any` message. */
+const ANY_YAML_FIELD = 2;
+
 function writeField(messages: Messages, writer: OpenApiWriter, field: number, type: FieldType, value: unknown): void {
   if (type === "nothing") return;
   if (type === "string") writer.string(field, String(value));
   else if (type === "bool") writer.bool(field, value === true);
   else if (type === "int") writer.int(field, Number(value));
   else if (type === "double") writer.double(field, Number(value));
-  else if (type === "any") writer.nested(field, () => writer.string(2, yaml(value, "")));
+  else if (type === "any") writer.nested(field, () => writer.string(ANY_YAML_FIELD, yaml(value)));
   else if ("message" in type) writer.nested(field, () => writeMessage(messages, writer, type.message, value));
   else if ("list" in type) for (const item of value as unknown[]) writeField(messages, writer, field, type.list, item);
   else {
@@ -96,7 +98,7 @@ function writeField(messages: Messages, writer: OpenApiWriter, field: number, ty
 const AMBIGUOUS = /^(y|n|yes|no|on|off|true|false|null|~)$/i;
 
 /** Formats a value as block-style YAML with a trailing newline. This is how gnostic stores untyped values. */
-export function yaml(value: unknown, indent: string): string {
+export function yaml(value: unknown, indent = ""): string {
   if (Array.isArray(value)) {
     if (value.length === 0) return `${indent}[]\n`;
     // Render each item one level deeper, then replace the extra indentation of its first line with "- ".
@@ -109,7 +111,7 @@ export function yaml(value: unknown, indent: string): string {
       .map(([key, value]) => {
         const isNonEmptyCollection = typeof value === "object" && value !== null && Object.keys(value).length > 0;
         const label = `${indent}${formatYamlScalar(key)}:`;
-        return label + (isNonEmptyCollection ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value, "")}`);
+        return label + (isNonEmptyCollection ? `\n${yaml(value, `${indent}  `)}` : ` ${yaml(value)}`);
       })
       .join("");
   }
@@ -118,5 +120,6 @@ export function yaml(value: unknown, indent: string): string {
 
 function formatYamlScalar(value: unknown): string {
   if (typeof value !== "string") return JSON.stringify(value);
-  return /^[A-Za-z_/$][\w./$+,-]*$/.test(value) && !AMBIGUOUS.test(value) ? value : emitYaml(value).trimEnd();
+  const isSafeUnquoted = /^[A-Za-z_/$][\w./$+,-]*$/.test(value) && !AMBIGUOUS.test(value);
+  return isSafeUnquoted ? value : emitYaml(value).trimEnd();
 }

@@ -1,7 +1,10 @@
+/**
+ * The protobuf messages of openapi.v2 that mockube's documents contain. `fields` maps each JSON key to a field number
+ * and a type. `extensions` is the field for keys that start with "x-", and `rest` is the field for all other keys.
+ * `pick` chooses the field of a oneof. Source: gnostic-models openapiv2/OpenAPIv2.proto.
+ */
 import type { FieldType, Messages, MessageType } from "./encode.js";
 import { messageType, operations, orBool, orReference, repeated, restrictions } from "./fields.js";
-
-/** The messages of openapi.v2 that mockube's documents contain. Source: gnostic-models openapiv2/OpenAPIv2.proto. */
 
 const schema = messageType("Schema");
 

@@ -1,4 +1,7 @@
-/** Source: apiserver pkg/admission/plugin/policy/validating/dispatcher.go. */
+/**
+ * The admission plugin that enforces ValidatingAdmissionPolicies. Source: apiserver
+ * pkg/admission/plugin/policy/validating/dispatcher.go.
+ */
 import { validatingAdmissionPolicy } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicy/index.js";
 import {
   type PolicyResult,
@@ -45,8 +48,10 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
       if (activePolicies.length === 0 || ctx.starting) return;
       const request = toPolicyRequest(attributes);
       if (!request) return;
+
       const dispatch = new ValidatingPolicyDispatch(request, ctx, services);
       for (const policy of activePolicies) dispatch.evaluatePolicy(policy);
+
       const limit = services.kinds.release.features.AuditAllPolicyFailures ? MAX_AUDITED_FAILURES : 1;
       if (dispatch.auditedFailures.length > 0)
         addAuditAnnotation(ctx, FAILURE_ANNOTATION, goJson(dispatch.auditedFailures.slice(0, limit)));
@@ -95,21 +100,20 @@ class ValidatingPolicyDispatch {
       const matchedKind = matchConstraints(definition.constraints, this.request, this.services);
       if (!matchedKind) return;
       const paramKind = spec.paramKind && resolveParamKind(spec.paramKind, this.services);
+
       const annotations = new Map<string, Set<string>>();
-      for (const binding of bindings)
+      for (const binding of bindings) {
         this.#catchConfigError(policy, binding, () => {
           if (binding.constraints && !matchConstraints(binding.constraints, this.request, this.services)) return;
           const params = collectParams(paramKind, binding.paramRef, this.request.subject.namespace, this.services);
           for (const param of params) {
             const result = this.#evaluate(definition.evaluator, matchedKind, param);
             this.#applyActions(name, binding, result);
-            for (const [key, value] of result.annotations) {
-              const values = annotations.get(key) ?? new Set<string>();
-              values.add(shortenValue(value));
-              annotations.set(key, values);
-            }
+            collectAnnotations(result, annotations);
           }
         });
+      }
+
       for (const [key, values] of annotations) addAuditAnnotation(this.ctx, `${name}/${key}`, [...values].join(", "));
     });
   }
@@ -140,7 +144,7 @@ class ValidatingPolicyDispatch {
     if (values) return values;
     try {
       const { attributes } = this.request;
-      // the main resource's object is already canonical and needs no conversion
+      // An object that already has the request's own type is canonical, and needs no conversion.
       const versioned =
         type === attributes.kind
           ? { type, object: attributes.object, old: attributes.old }
@@ -157,24 +161,29 @@ class ValidatingPolicyDispatch {
 
   /** Applies the binding's validationActions to each violation. */
   #applyActions(policy: string, binding: PolicyBinding, { violations, annotationErrors }: PolicyResult): void {
-    for (const violation of violations)
-      for (const action of binding.validationActions) {
-        const { message, index } = violation;
-        if (action === "Deny") this.#deny(policy, binding, violation);
-        else if (action === "Warn")
-          this.ctx.warn(
-            `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding.name}': ${message}`,
-          );
-        else
-          this.auditedFailures.push({
-            message,
-            policy,
-            binding: binding.name,
-            expressionIndex: index,
-            validationActions: binding.validationActions,
-          });
-      }
+    for (const violation of violations) {
+      for (const action of binding.validationActions) this.#applyAction(action, policy, binding, violation);
+    }
     for (const message of annotationErrors) this.#deny(policy, binding, { message, reason: "" });
+  }
+
+  #applyAction(action: string, policy: string, binding: PolicyBinding, violation: PolicyViolation): void {
+    const { message, index } = violation;
+    if (action === "Deny") {
+      this.#deny(policy, binding, violation);
+    } else if (action === "Warn") {
+      this.ctx.warn(
+        `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding.name}': ${message}`,
+      );
+    } else {
+      this.auditedFailures.push({
+        message,
+        policy,
+        binding: binding.name,
+        expressionIndex: index,
+        validationActions: binding.validationActions,
+      });
+    }
   }
 
   /** Records a denial, which is thrown after all policies have run. Only the first denial is kept. */
@@ -191,6 +200,18 @@ class ValidatingPolicyDispatch {
   }
 }
 
-/** Truncates a value to the byte limit. A character takes at most four bytes, so short strings need no encoding. */
+/** Adds the audit annotations of one evaluation to `annotations`, which holds the distinct values of each key. */
+function collectAnnotations(result: PolicyResult, annotations: Map<string, Set<string>>): void {
+  for (const [key, value] of result.annotations) {
+    const values = annotations.get(key) ?? new Set<string>();
+    values.add(shortenValue(value));
+    annotations.set(key, values);
+  }
+}
+
+/**
+ * Truncates a value to the byte limit. A character takes at most four bytes, so a string of up to a quarter of the
+ * limit always fits.
+ */
 const shortenValue = (value: string): string =>
   value.length > MAX_ANNOTATION_BYTES / 4 ? Buffer.from(value).subarray(0, MAX_ANNOTATION_BYTES).toString() : value;

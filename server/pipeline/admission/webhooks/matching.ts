@@ -48,27 +48,23 @@ export interface WebhookRequest {
 const isNamespaces = ({ kind }: AdmissionAttributes): boolean => kind.resource === "namespaces" && kind.group === "";
 
 /** Prepares a request for webhook matching, or returns undefined if its resource is exempt. */
-export const toNonExemptRequest = (
-  attributes: AdmissionAttributes,
-  { features }: Release,
-): WebhookRequest | undefined =>
-  isExempt(attributes.type ?? attributes.kind) ||
-  (features.ExcludeAdmissionWebhookVirtualResources && isVirtualResource(attributes.kind))
-    ? undefined
-    : toWebhookRequest(attributes);
+export function toNonExemptRequest(attributes: AdmissionAttributes, { features }: Release): WebhookRequest | undefined {
+  if (isExempt(attributes.type ?? attributes.kind)) return undefined;
+  if (features.ExcludeAdmissionWebhookVirtualResources && isVirtualResource(attributes.kind)) return undefined;
+  return toWebhookRequest(attributes);
+}
 
 export function toWebhookRequest(attributes: AdmissionAttributes): WebhookRequest {
   const { operation, kind, subresource, object } = attributes;
   const { group, version, resource } = kind;
-  // For a create, use the name in the object. It is still empty if it will come from generateName.
+  // A create request has the name in its object. With generateName, the name is still empty at this point.
   const name = operation === "CREATE" && subresource === "" ? (object?.metadata.name ?? "") : attributes.name;
   const namespace = isNamespaces(attributes) ? name : attributes.namespace;
   return { attributes, name, subject: { operation, group, version, resource, subresource, namespace } };
 }
 
-/** Returns the same resource in its other versions and groups. */
+/** Returns the same resource in its other versions and groups, including versions that are not served. */
 function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
-  // The list also includes versions that are not served.
   let versions: readonly Kind[] = [];
   if (kind.versions) versions = kind.versions.all;
   else if (kinds.hasMultipleVersions(kind))
@@ -77,8 +73,8 @@ function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds
 }
 
 /**
- * Returns the version of the resource that the rules match, if any. The request's own version is preferred, then an
- * equivalent version that matches the earliest rule. `resourceNames` occurs only in the rules of policies.
+ * Returns the version of the resource that the rules match, if any. The request's own version is tried first. With the
+ * Equivalent match policy, each rule is then tried in turn against the resource's other versions.
  */
 export function matchRules(
   rules: readonly Rule[],
@@ -86,15 +82,19 @@ export function matchRules(
   { attributes, name, subject }: WebhookRequest,
   services: DecisionServices,
 ): Kind | undefined {
+  // Only the rules of policies can have `resourceNames`.
   const matches = (rule: Rule, candidate: AdmissionSubject): boolean =>
     matchesRule(rule, candidate) && (!rule.resourceNames?.length || rule.resourceNames.includes(name));
   if (rules.some((rule) => matches(rule, subject))) return attributes.kind;
   if (matchPolicy !== "Equivalent" || rules.length === 0) return undefined;
+
   const equivalents = equivalentResources(attributes, services);
-  for (const rule of rules)
-    for (const other of equivalents)
-      if (matches(rule, { ...subject, group: other.group, version: other.version, resource: other.resource }))
-        return other;
+  for (const rule of rules) {
+    const matchedKind = equivalents.find(({ group, version, resource }) =>
+      matches(rule, { ...subject, group, version, resource }),
+    );
+    if (matchedKind) return matchedKind;
+  }
   return undefined;
 }
 

@@ -62,8 +62,11 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
       throw internalError(`Object 'Kind' is missing in '${goJson(withSortedKeys({ apiVersion, kind, ...rest }))}'`);
     return;
   }
+
+  // Reverse the parts, because the core group's apiVersion has only a version.
   const [version = "", group = ""] = (apiVersion || apiVersionOf(type)).split("/").reverse();
   if ((kind || type.kind) === type.kind && group === type.group && version === type.version) return;
+
   const schema = schemaOfKind(group, version, kind || type.kind);
   if (!schema)
     throw internalError(
@@ -71,14 +74,14 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
     );
   // Decode only for its errors, which take precedence over the conversion error.
   decodeLoosely(schema, rest);
-  throw bareError(
-    `converting (${version}.${kind}) to (${type.group.split(".")[0] || "core"}.${type.kind}): unknown conversion`,
-  );
+  const goPackage = type.group.split(".")[0] || "core";
+  throw bareError(`converting (${version}.${kind}) to (${goPackage}.${type.kind}): unknown conversion`);
 }
 
 /**
- * Applies a webhook's patch and defaults the result. Returns undefined without a patch. An invalid result fails
- * regardless of failurePolicy. VersionedAccessor explains `countsNoOpAsChange`.
+ * Applies a webhook's patch, and sets defaults on the result. Returns undefined if there is no patch. An invalid result
+ * fails the request, regardless of failurePolicy. With `countsNoOpAsChange`, the object is reported as changed even if
+ * the patch had no effect.
  */
 export function applyWebhookPatch(
   webhook: string,
@@ -94,6 +97,7 @@ export function applyWebhookPatch(
       `admission webhook ${quote(webhook)} attempted to modify the object, which is not supported for this operation`,
     );
   if (patchType !== "JSONPatch") throw new WebhookCallError(`unsupported patch type ${quote(patchType)}`);
+
   try {
     const next = applyOperations(object, operations);
     checkType(type, next);

@@ -17,7 +17,7 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
   if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
   if (!usesConversionWebhook(from)) return { ...object, apiVersion: apiVersionOf(to) };
   try {
-    // copy the cached result, because the request may go on to modify it
+    // Copy the result, because conversions are cached and the request may go on to modify the object.
     return copyToEdit(convertInDecision(services, object, to));
   } catch (error) {
     throw error instanceof ApiError ? internalError(error.message) : error;

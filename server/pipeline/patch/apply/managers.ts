@@ -30,7 +30,7 @@ export interface WriteContext {
   readonly manager: string;
   /** "" or absent for the main resource. */
   readonly subresource?: string;
-  /** The API version of the request, `apps/v1`. */
+  /** The API version of the request, such as `apps/v1`. */
   readonly apiVersion: string;
   /** The time of the write in RFC 3339. It is truncated to seconds when stored. */
   readonly nowIso: string;
@@ -80,13 +80,11 @@ const resetSets = new WeakMap<object, FieldSet>();
 /** Creates the filter that excludes a write's reset fields from ownership. The compiled field set is cached. */
 export function createFieldFilter(context: WriteContext): FieldFilter {
   const { resetFields } = context;
-  let reset: FieldSet | undefined;
-  if (resetFields?.length) {
-    reset = resetSets.get(resetFields);
-    if (!reset) {
-      reset = setOfFields(resetFields);
-      resetSets.set(resetFields, reset);
-    }
+  if (!resetFields?.length) return { reset: undefined };
+  let reset = resetSets.get(resetFields);
+  if (!reset) {
+    reset = setOfFields(resetFields);
+    resetSets.set(resetFields, reset);
   }
   return { reset };
 }
@@ -105,8 +103,8 @@ export function createVersionDiffer(
   requestDiff: Comparison,
 ): (apiVersion: string) => Comparison | undefined {
   const cache = new Map<string, Comparison | undefined>();
-  // For a write to a custom object's main resource, status is reset only in the request's version
-  // (customResourceStrategy.GetResetFields). The diffs in other versions are therefore not filtered.
+  // Writes to a custom object's main resource are not filtered here. Upstream excludes their status only in the
+  // request's own API version. Source: customResourceStrategy.GetResetFields.
   const filter = context.schema.builtIn || context.subresource ? createFieldFilter(context) : {};
   return (apiVersion) => {
     if (!cache.has(apiVersion)) {
@@ -118,8 +116,8 @@ export function createVersionDiffer(
 }
 
 /**
- * Creates a converter to the kind's other API versions, or returns undefined if it needs none. As upstream, the
- * converter throws VersionConversionError if a version cannot represent the object.
+ * Creates a converter to the kind's other API versions, or returns undefined if the kind needs no conversion. As
+ * upstream, the converter throws VersionConversionError if a version cannot represent the object.
  */
 export const createManagerConverter = (context: WriteContext): VersionConverter | undefined =>
   context.convert && checkedConverter((object, apiVersion) => context.convert?.(object, apiVersion));
@@ -195,13 +193,13 @@ export function reconcileManaged(
   live: ApiObject,
   managed: ManagedFields,
 ): void {
-  // Built-in types have fixed schemas.
+  // A type that comes from a Go struct is built in, and its schema never changes.
   if (type.go) return;
   const convertTo = createManagerConverter(context);
   for (const [id, manager] of managed) {
-    const other =
-      manager.apiVersion === context.apiVersion || !convertTo ? { type } : convertTo(live, manager.apiVersion, "");
-    const set = other && reconcileFieldSet(other.type, manager.set);
+    const needsConversion = convertTo !== undefined && manager.apiVersion !== context.apiVersion;
+    const managerType = needsConversion ? convertTo(live, manager.apiVersion, /* errorContext */ "")?.type : type;
+    const set = managerType && reconcileFieldSet(managerType, manager.set);
     if (set && set !== manager.set) managed.set(id, { ...manager, set, source: undefined });
   }
 }
@@ -219,29 +217,22 @@ export function trackUpdate(
 ): void {
   const filter = createFieldFilter(context);
   reconcileManaged(context, type, live, managed);
+
+  /** Removes the changed fields from their current managers, and returns those fields. */
   const takeChangedFields = (): FieldSet => {
     const changes = compare(type, live, next, isManagedFields);
-    return stripMeta(
-      updateOwnershipAfterWrite(
-        managed,
-        changes,
-        context.apiVersion,
-        filter,
-        createVersionDiffer(context, live, next, changes),
-      ),
-    );
+    const diffInVersion = createVersionDiffer(context, live, next, changes);
+    return stripMeta(updateOwnershipAfterWrite(managed, changes, context.apiVersion, filter, diffInVersion));
   };
-  const { schema, subresource: requestSubresource = "" } = context;
+  const { schema, subresource = "" } = context;
   const isNewObject = !context.live && managed.size === 0;
-  const acquired = isNewObject
-    ? cachedFieldSet(schema, requestSubresource, next, takeChangedFields)
-    : takeChangedFields();
+  const acquired = isNewObject ? cachedFieldSet(schema, subresource, next, takeChangedFields) : takeChangedFields();
+
   if (!isEmpty(acquired)) {
     const manager = context.manager || "unknown";
-    const subresource = context.subresource ?? "";
     const id = managerIdentifier(manager, "Update", context.apiVersion, subresource);
     const previous = managed.get(id);
-    // The manager's timestamp is updated only here, so a write that changes no field leaves it as it was.
+    // This is the only place that updates the manager's timestamp. A write that changes no field keeps the old one.
     managed.set(id, {
       manager,
       operation: "Update",
@@ -255,20 +246,22 @@ export function trackUpdate(
 }
 
 /**
- * Returns the object with managedFields updated for a non-apply write.  Call this before mutating admission and the strategy, so that their changes stay unowned.
- * Arguments are not modified.
+ * Returns the object with managedFields updated for a non-apply write. Call this before mutating admission and the
+ * strategy, so that their changes stay unowned. Arguments are not modified.
  */
 export function updateManagedFields<T extends ApiObject>(context: UpdateContext & { readonly next: T }): T {
   const { next } = context;
   const managed = startingManagers(context);
   // An existing object without managedFields stays untracked until its first apply.
   if (managed.size === 0 && context.live?.metadata?.uid) return withManagedFields(next, undefined);
+
   const type = getMergeType(context.schema, context.release);
   const live = context.live ?? createEmptyObject(context.apiVersion, next.kind);
-  // These entries are used if ownership cannot be computed. Older Kubernetes versions drop managedFields then.
+  // If ownership cannot be computed, newer Kubernetes versions keep the stored managedFields, and older ones drop them.
   const fallback = context.release?.features.UntrackedUpdateKeepsManagers ? live.metadata?.managedFields : undefined;
   if (findTypeMismatches(type, next).length > 0 || findTypeMismatches(type, live).length > 0)
     return withManagedFields(next, fallback);
+
   try {
     trackUpdate(context, type, live, next, managed);
   } catch (error) {

@@ -9,6 +9,26 @@ import { checkScalar, type TypeValidationError, validate } from "./walks.js";
 
 const mayMismatchCache = new WeakMap<MergeType, boolean>();
 
+/** Whether the items of a list are identified by key fields, such as `name`. */
+const isKeyedList = ({ atomic, keys }: ListType): boolean => !atomic && keys.length > 0;
+
+/** Whether a key field can be absent from a list item: Go omits the field when it is unset, and it has no default. */
+function isOptionalKey(itemType: MergeType, key: string): boolean {
+  const field = itemType.map?.fields.get(key);
+  // `view` converts a field's value to what Go would serialize.
+  return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
+}
+
+function listMayMismatch(list: ListType): boolean {
+  if (isKeyedList(list) && list.keys.every((key) => isOptionalKey(list.of, key))) return true;
+  return mayMismatch(list.of);
+}
+
+function mapMayMismatch({ fields, of: valueType }: MapType): boolean {
+  if ([...fields.values()].some((field) => mayMismatch(field.type))) return true;
+  return valueType !== undefined && mayMismatch(valueType);
+}
+
 /**
  * Whether a value of this Go type can fail type checking. That is possible only if it contains a keyed list whose keys
  * are optional, as in a ServiceAccount's `secrets: [{}]`.
@@ -19,40 +39,40 @@ function mayMismatch(type: MergeType): boolean {
   // Cache a provisional result first, so that a recursive type does not recurse forever.
   mayMismatchCache.set(type, false);
   const { list, map } = type;
-  /** Whether a key field can be absent: Go omits it when unset, and it has no default. */
-  const isOptionalKey = (key: string): boolean => {
-    const field = list?.of.map?.fields.get(key);
-    return field?.view !== undefined && field.view(undefined) === undefined && field.default === undefined;
-  };
-  const listMayMismatch = ({ atomic, keys, of }: ListType): boolean =>
-    (!atomic && keys.length > 0 && keys.every(isOptionalKey)) || mayMismatch(of);
-  const mapMayMismatch = ({ fields, of }: MapType): boolean =>
-    [...fields.values()].some((field) => mayMismatch(field.type)) || (of !== undefined && mayMismatch(of));
   const found = (list !== undefined && listMayMismatch(list)) || (map !== undefined && mapMayMismatch(map));
   mayMismatchCache.set(type, found);
   return found;
+}
+
+/** Whether a list item has neither a value nor a default for any of the list's key fields. */
+function lacksAllKeys({ keys, of: itemType }: ListType, item: unknown): boolean {
+  return keys.every((key) => {
+    const field = itemType.map?.fields.get(key);
+    const value = isObject(item) ? getOwnValue(item, key) : undefined;
+    const serialized = field?.view ? field.view(value) : value;
+    return serialized === undefined && field?.default === undefined;
+  });
 }
 
 /** Whether a Go struct contains a list item that lacks its key fields. */
 function hasItemWithoutKey(type: MergeType, value: unknown): boolean {
   if (typeof value !== "object" || value === null || !mayMismatch(type)) return false;
   if (Array.isArray(value)) {
-    const { atomic, keys, of } = type.list as ListType;
-    const isMissing = (item: unknown, key: string): boolean => {
-      const field = of.map?.fields.get(key);
-      const value = isObject(item) ? getOwnValue(item, key) : undefined;
-      return (field?.view ? field.view(value) : value) === undefined && field?.default === undefined;
-    };
-    return value.some(
-      (item) =>
-        (!atomic && keys.length > 0 && keys.every((key) => isMissing(item, key))) || hasItemWithoutKey(of, item),
-    );
+    const list = type.list as ListType;
+    return value.some((item) => (isKeyedList(list) && lacksAllKeys(list, item)) || hasItemWithoutKey(list.of, item));
   }
   for (const name in value) {
     const memberType = type.map && fieldType(type.map, name);
     if (memberType && hasItemWithoutKey(memberType, (value as Readonly<Record<string, unknown>>)[name])) return true;
   }
   return false;
+}
+
+/** Whether a list can identify an item. A keyed list needs the item's first key field, and a set needs a scalar. */
+function isIdentifiable({ atomic, keys }: ListType, item: unknown): boolean {
+  if (atomic) return true;
+  if (keys.length === 0) return typeof item !== "object";
+  return isObject(item) && getOwnValue(item, keys[0]) !== undefined;
 }
 
 /** Whether a value fits its type. This is a fast check that builds no error messages, because most values do fit. */
@@ -62,11 +82,8 @@ function matchesType(type: MergeType, value: unknown): boolean {
     case "scalar":
       return checkScalar(type.scalar as MergeScalar, value) === undefined;
     case "list": {
-      const { atomic, keys, of } = type.list as ListType;
-      const isIdentifiable = (item: unknown): boolean =>
-        atomic ||
-        (keys.length > 0 ? isObject(item) && getOwnValue(item, keys[0]) !== undefined : typeof item !== "object");
-      return Array.isArray(value) && value.every((item) => isIdentifiable(item) && matchesType(of, item));
+      const list = type.list as ListType;
+      return Array.isArray(value) && value.every((item) => isIdentifiable(list, item) && matchesType(list.of, item));
     }
     case "map": {
       if (!isObject(value)) return false;
@@ -82,14 +99,14 @@ function matchesType(type: MergeType, value: unknown): boolean {
   }
 }
 
-/**
- * Returns an object's type errors, allowing duplicate list items. A custom object's metadata is a Go struct, so it is
- * always valid.
- */
+/** Returns an object's type errors. Duplicate list items are not errors. */
 export function findTypeMismatches(type: MergeType, object: ApiObject): TypeValidationError[] {
-  if (!type.go) {
+  const allowDuplicates = true;
+  const isCustomObject = !type.go;
+  if (isCustomObject) {
+    // Skip the metadata. It was decoded as a Go struct, and is therefore always valid.
     const content = { ...object, metadata: undefined };
-    return matchesType(type, content) ? [] : validate(type, content, true);
+    return matchesType(type, content) ? [] : validate(type, content, allowDuplicates);
   }
-  return hasItemWithoutKey(type, object) ? validate(type, goView(type, object), true) : [];
+  return hasItemWithoutKey(type, object) ? validate(type, goView(type, object), allowDuplicates) : [];
 }

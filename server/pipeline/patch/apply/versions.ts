@@ -1,6 +1,6 @@
 /**
- * Converts objects to the versions of other managers. Source: managedfields/internal/versionconverter.go,
- * structured-merge-diff merge/update.go prune.
+ * Supports server-side apply on objects whose field managers use different API versions. Source:
+ * managedfields/internal/versionconverter.go, structured-merge-diff merge/update.go prune.
  */
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { ApiError } from "../../../errors.js";
@@ -28,7 +28,7 @@ export type VersionConverter = (
   errorContext: string,
 ) => VersionedObject | undefined;
 
-/** Prefixes any error message with `errorContext`. */
+/** Calls `run`. If it throws a VersionConversionError, prefixes the message with `errorContext`. */
 export function withErrorContext<T>(errorContext: string, run: () => T): T {
   if (errorContext === "") return run();
   try {
@@ -51,13 +51,16 @@ export const checkedConverter =
       } catch (error) {
         throw error instanceof ApiError ? new VersionConversionError(error.message) : error;
       }
-      const errors = converted && !converted.type.go ? validate(converted.type, converted.object, false) : [];
+      if (!converted || converted.type.go) return converted;
+      const errors = validate(converted.type, converted.object, /* allowDuplicates */ false);
       if (errors.length > 0) throw new VersionConversionError(formatTypeErrors(errors));
       return converted;
     });
 
 interface PruneState {
+  /** The stored object, merged with the applied configuration. */
   readonly merged: VersionedObject;
+  /** The merged object without the fields that are to be removed. */
   readonly pruned: VersionedObject;
 }
 
@@ -71,11 +74,32 @@ const removeFields = ({ type, object }: VersionedObject, removed: FieldSet): Ver
 /** Restores the fields that the managers of one version own. Source: addBackOwnedItemsForVersion. */
 function addBack(state: PruneState, apiVersion: string, owned: FieldSet, convertTo: VersionConverter): PruneState {
   const merged = convertTo(state.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
-  const pruned =
-    merged && convertTo(state.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
+  if (!merged) return state;
+  const pruned = convertTo(state.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
   if (!pruned) return state;
   const kept = union(computeFieldSet(pruned), ensureNamedFields(owned, merged.type));
   return { merged, pruned: removeFields(merged, difference(computeFieldSet(merged), kept)) };
+}
+
+/** Restores every pruned field that some manager still owns, and returns the resulting object. */
+function addBackOwnedFields(
+  initial: PruneState,
+  managed: ManagedFields,
+  lastAppliedVersion: string,
+  convertTo: VersionConverter,
+): VersionedObject {
+  const ownedByVersion = new Map<string, FieldSet>();
+  for (const { apiVersion, set } of managed.values()) {
+    ownedByVersion.set(apiVersion, union(ownedByVersion.get(apiVersion) ?? set, set));
+  }
+
+  // Start with the last applied version, because converting to other versions may need the fields restored there.
+  const ownedInLastVersion = ownedByVersion.get(lastAppliedVersion);
+  let state = ownedInLastVersion ? addBack(initial, lastAppliedVersion, ownedInLastVersion, convertTo) : initial;
+  for (const [apiVersion, owned] of ownedByVersion) {
+    if (apiVersion !== lastAppliedVersion) state = addBack(state, apiVersion, owned, convertTo);
+  }
+  return state.pruned;
 }
 
 /**
@@ -96,27 +120,22 @@ export function pruneAcrossVersions(
     "failed to convert merged object to last applied version",
   );
   if (!mergedInLastVersion) return merged;
-  const owned = new Map<string, FieldSet>();
-  for (const { apiVersion: version, set } of managed.values())
-    owned.set(version, union(owned.get(version) ?? set, set));
-  // start with the last applied version, because conversion may need the fields restored there
-  const versions = [...owned.keys()].sort((a, b) => Number(b === last.apiVersion) - Number(a === last.apiVersion));
+
+  // Remove everything that the manager applied last time, then restore what is still owned.
   const applied = ensureNamedFields(last.set, mergedInLastVersion.type);
-  const { pruned } = withErrorContext("failed add back owned items", () =>
-    versions.reduce((state, version) => addBack(state, version, owned.get(version) as FieldSet, convertTo), {
-      merged: mergedInLastVersion,
-      pruned: removeFields(mergedInLastVersion, applied),
-    }),
+  const initial = { merged: mergedInLastVersion, pruned: removeFields(mergedInLastVersion, applied) };
+  const pruned = withErrorContext("failed add back owned items", () =>
+    addBackOwnedFields(initial, managed, last.apiVersion, convertTo),
   );
   const restored = withErrorContext("failed add back dangling items", () =>
     convertTo(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),
   );
-  // Of the fields that are still missing, remove only those that the last configuration contained.
-  const result = restored
-    ? removeFields(
-        mergedInLastVersion,
-        intersection(difference(computeFieldSet(mergedInLastVersion), computeFieldSet(restored)), applied),
-      )
-    : mergedInLastVersion;
-  return (convertTo(result.object, apiVersion, "") ?? result).object;
+
+  let result = mergedInLastVersion;
+  if (restored) {
+    // Of the fields that are still missing, remove only those that the last configuration contained.
+    const missing = difference(computeFieldSet(mergedInLastVersion), computeFieldSet(restored));
+    result = removeFields(mergedInLastVersion, intersection(missing, applied));
+  }
+  return (convertTo(result.object, apiVersion, /* errorContext */ "") ?? result).object;
 }
