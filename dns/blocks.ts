@@ -69,7 +69,7 @@ export class Blocks {
       if (match && type !== TYPE.DS) return match;
       if (suffix === "") return dsRoute ?? match ?? this.#noRoute;
       dsRoute = match ?? dsRoute;
-      suffix = parent(suffix);
+      suffix = parentDomain(suffix);
     }
   }
 
@@ -81,7 +81,7 @@ export class Blocks {
 }
 
 /** Removes the first label of a name. Escaped dots do not end a label. */
-function parent(name: string): string {
+function parentDomain(name: string): string {
   for (let i = 0; i < name.length; i++) {
     if (name[i] === "\\") i++;
     else if (name[i] === ".") return name.slice(i + 1);

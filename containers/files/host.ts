@@ -40,7 +40,7 @@ function probeNameRules(folder: string): HostNameRules | undefined {
     mkdirSync(join(probe, "A\u00e9"));
     const hasAliases = ["a\u00e9", "Ae\u0301"].some((name) => existsSync(join(probe, name)));
     // This name has both forms of "é", a colon and a trailing dot.
-    return { hasAliases, changesNames: !keepsName(probe, "\u00e9e\u0301:.") };
+    return { hasAliases, changesNames: !probeNamePreserved(probe, "\u00e9e\u0301:.") };
   } catch {
     return undefined;
   } finally {
@@ -49,7 +49,7 @@ function probeNameRules(folder: string): HostNameRules | undefined {
 }
 
 /** Creates a subfolder with this name, and returns whether the file system stored the name unchanged. */
-function keepsName(folder: string, name: string): boolean {
+function probeNamePreserved(folder: string, name: string): boolean {
   try {
     mkdirSync(join(folder, name));
     return readdirSync(folder).includes(name);

@@ -2,7 +2,7 @@ import type { Process } from "../program.js";
 
 /** A timer for a server's next time-based decision, such as an election timeout. */
 export class NextDecision {
-  private due: { readonly at: number; readonly stop: () => void } | undefined;
+  private pendingTimer: { readonly at: number; readonly stop: () => void } | undefined;
 
   constructor(
     private readonly process: Process,
@@ -11,18 +11,18 @@ export class NextDecision {
 
   /** Reschedules the timer for the clock time `at`, in milliseconds. Infinity cancels it. */
   schedule(at: number): void {
-    if (this.due?.at === at) return;
-    this.due?.stop();
+    if (this.pendingTimer?.at === at) return;
+    this.pendingTimer?.stop();
     if (!Number.isFinite(at)) {
-      this.due = undefined;
+      this.pendingTimer = undefined;
       return;
     }
 
     const delayMs = Math.max(0, at - this.process.now());
     const stop = this.process.after(delayMs, () => {
-      this.due = undefined;
+      this.pendingTimer = undefined;
       this.decide();
     });
-    this.due = { at, stop };
+    this.pendingTimer = { at, stop };
   }
 }

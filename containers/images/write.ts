@@ -28,10 +28,10 @@ export function listFiles(files: ProcessFiles, folder: string): string[] {
 
 /** Creates a folder and its missing parents, like `mkdir -p`. */
 export function makeFolders(files: ProcessFiles, path: string, mode = 0o755): void {
-  let at = "";
+  let currentPath = "";
   for (const name of path.split("/").filter(Boolean)) {
-    at += `/${name}`;
-    if (files.kind(at) === undefined) files.makeFolder(at, mode);
+    currentPath += `/${name}`;
+    if (files.kind(currentPath) === undefined) files.makeFolder(currentPath, mode);
   }
 }
 

@@ -55,17 +55,17 @@ export function toByteSink(stream: Writable): ByteSink {
       }
 
       const removeListeners = (): void => {
-        stream.off("drain", drained);
-        stream.off("close", closed);
+        stream.off("drain", onDrain);
+        stream.off("close", onClose);
       };
       const settle = (isOpen: boolean) => (): void => {
         removeListeners();
         done(isOpen);
       };
-      const drained = settle(true);
-      const closed = settle(false);
-      stream.on("drain", drained);
-      stream.on("close", closed);
+      const onDrain = settle(true);
+      const onClose = settle(false);
+      stream.on("drain", onDrain);
+      stream.on("close", onClose);
       return removeListeners;
     },
   };

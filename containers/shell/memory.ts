@@ -45,7 +45,7 @@ const MIN_BYTES_BETWEEN_MEASUREMENTS = 64 * 1024;
  */
 export class VariableMemory {
   private readonly allocation: Allocation;
-  private written = 0;
+  private bytesSinceMeasurement = 0;
 
   constructor(
     process: Pick<Process, "allocate">,
@@ -56,9 +56,9 @@ export class VariableMemory {
 
   /** Records the bytes written by an assignment. */
   recordWrite(bytes: number): void {
-    this.written += bytes;
-    if (this.written < MIN_BYTES_BETWEEN_MEASUREMENTS + this.allocation.size / 4) return;
-    this.written = 0;
+    this.bytesSinceMeasurement += bytes;
+    if (this.bytesSinceMeasurement < MIN_BYTES_BETWEEN_MEASUREMENTS + this.allocation.size / 4) return;
+    this.bytesSinceMeasurement = 0;
     this.allocation.resize(this.measure());
   }
 }

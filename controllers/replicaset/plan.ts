@@ -3,7 +3,7 @@ import type { Pod, ReplicaSet } from "../../client/api.js";
 import { rankForDeletion } from "./rank.js";
 
 /** The maximum number of pods created or deleted in one sync. */
-const BURST = 500;
+const MAX_PODS_PER_SYNC = 500;
 
 export interface ReplicaSetPlan {
   readonly create: number;
@@ -22,9 +22,9 @@ export function plan(
 ): ReplicaSetPlan {
   if (set.metadata.deletionTimestamp) return { create: 0, delete: [] };
   const missing = (set.spec.replicas ?? 1) - active.length;
-  if (missing >= 0) return { create: Math.min(missing, BURST), delete: [] };
+  if (missing >= 0) return { create: Math.min(missing, MAX_PODS_PER_SYNC), delete: [] };
 
-  const count = Math.min(-missing, BURST);
+  const count = Math.min(-missing, MAX_PODS_PER_SYNC);
   // If all pods are deleted, their order does not matter.
   const candidates = count < active.length ? rankForDeletion(active, related(), now) : active;
   return { create: 0, delete: candidates.slice(0, count) };

@@ -47,10 +47,10 @@ export function calculateStatus(
 /** Adds or removes the ReplicaFailure condition. An existing condition keeps its message. */
 function nextConditions(set: ReplicaSet, active: number, failure: unknown, now: number): ReplicaSetCondition[] {
   const conditions = set.status?.conditions ?? [];
-  const reported = conditions.some((condition) => condition.type === REPLICA_FAILURE);
+  const hasFailureCondition = conditions.some((condition) => condition.type === REPLICA_FAILURE);
   if (failure === undefined)
-    return reported ? conditions.filter((condition) => condition.type !== REPLICA_FAILURE) : conditions;
-  if (reported) return conditions;
+    return hasFailureCondition ? conditions.filter((condition) => condition.type !== REPLICA_FAILURE) : conditions;
+  if (hasFailureCondition) return conditions;
   const missing = (set.spec.replicas ?? 1) - active;
   return [
     ...conditions,

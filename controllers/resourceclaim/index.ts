@@ -51,20 +51,20 @@ export const resourceClaimController: Controller = {
     });
 
     // Skip finished and deleted pods, so that their claims are not recreated.
-    const enqueue = (pod: Pod): void => {
+    const enqueuePod = (pod: Pod): void => {
       if (!pod.metadata.deletionTimestamp && !isPodTerminal(pod)) podQueue.add(keyOf(pod));
     };
     const enqueueClaimsOf = (pod: Pod): void => {
       for (const name of podClaimNames(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
     };
     const enqueuePodsUsing = (claim: ResourceClaim): void => {
-      for (const pod of podsUsingClaim(pods, keyOf(claim))) enqueue(pod);
+      for (const pod of podsUsingClaim(pods, keyOf(claim))) enqueuePod(pod);
     };
 
     const onPodChanged = (pod: Pod): void => {
       if (!usesClaims(pod)) return;
       if (isDone(pod)) enqueueClaimsOf(pod);
-      enqueue(pod);
+      enqueuePod(pod);
     };
     const onPodDeleted = (pod: Pod): void => {
       if (usesClaims(pod)) enqueueClaimsOf(pod);

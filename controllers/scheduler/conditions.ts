@@ -15,29 +15,33 @@ export function withPodScheduled(
   nominated?: string,
 ): Pod | undefined {
   const conditions = pod.status?.conditions ?? [];
-  const before = conditions.find((condition) => condition.type === "PodScheduled");
+  const oldCondition = conditions.find((condition) => condition.type === "PodScheduled");
   const observedGeneration = pod.metadata.generation;
   const { nominatedNodeName, ...otherStatus } = pod.status ?? {};
   const node = nominated ?? nominatedNodeName;
-  const unchanged =
-    before?.status === "False" &&
-    before.reason === reason &&
-    before.message === message &&
-    before.observedGeneration === observedGeneration;
+  const isConditionUnchanged =
+    oldCondition?.status === "False" &&
+    oldCondition.reason === reason &&
+    oldCondition.message === message &&
+    oldCondition.observedGeneration === observedGeneration;
   const isNodeUnchanged = (node ?? "") === (nominatedNodeName ?? "");
-  if (unchanged && isNodeUnchanged) return undefined;
+  if (isConditionUnchanged && isNodeUnchanged) return undefined;
 
   const condition = {
     type: "PodScheduled",
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
     status: "False",
     lastTransitionTime:
-      before?.status === "False" && before.lastTransitionTime ? before.lastTransitionTime : timestamp(now),
+      oldCondition?.status === "False" && oldCondition.lastTransitionTime
+        ? oldCondition.lastTransitionTime
+        : timestamp(now),
     reason,
     message,
   };
   const status: PodStatus = otherStatus;
   if (node) status.nominatedNodeName = node;
-  status.conditions = before ? conditions.with(conditions.indexOf(before), condition) : [...conditions, condition];
+  status.conditions = oldCondition
+    ? conditions.with(conditions.indexOf(oldCondition), condition)
+    : [...conditions, condition];
   return { ...pod, status };
 }

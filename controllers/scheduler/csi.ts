@@ -6,14 +6,14 @@ import type { CapacityListers, CSIStorageCapacity } from "./capacity.js";
 import { type ClusterChangeListener, changeHandlers } from "./hints.js";
 import type { VolumeLimitListers } from "./limits.js";
 
-const ref = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
-const CAPACITIES = ref("csistoragecapacities");
-const ATTACHMENTS = ref("volumeattachments");
+const storageResource = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
+const CAPACITIES = storageResource("csistoragecapacities");
+const ATTACHMENTS = storageResource("volumeattachments");
 const BY_CLASS = "scheduler.class";
 const BY_NODE = "scheduler.node";
 
 export function csiListers(informers: Informers): CapacityListers & VolumeLimitListers {
-  const drivers = informers.informer<CSIDriver>(ref("csidrivers"));
+  const drivers = informers.informer<CSIDriver>(storageResource("csidrivers"));
   const capacities = informers.informer<CSIStorageCapacity>(CAPACITIES);
   const nodes = informers.informer(CSI_NODES);
   const attachments = informers.informer<VolumeAttachment>(ATTACHMENTS);
@@ -31,8 +31,8 @@ export function csiListers(informers: Informers): CapacityListers & VolumeLimitL
  * Watches CSIStorageCapacities, CSINodes and VolumeAttachments. As upstream, changes of CSIDriver objects do not
  * requeue pods with claims (isSchedulableAfterCSIDriverChange).
  */
-export const watchCsi = (informers: Informers, changed: ClusterChangeListener): (() => void)[] => [
-  informers.informer<CSIStorageCapacity>(CAPACITIES).handle(changeHandlers("Capacity", changed), CHANGES_ONLY),
-  informers.informer(CSI_NODES).handle(changeHandlers("CSINode", changed), CHANGES_ONLY),
-  informers.informer<VolumeAttachment>(ATTACHMENTS).handle(changeHandlers("Attachment", changed), CHANGES_ONLY),
+export const watchCsi = (informers: Informers, onChange: ClusterChangeListener): (() => void)[] => [
+  informers.informer<CSIStorageCapacity>(CAPACITIES).handle(changeHandlers("Capacity", onChange), CHANGES_ONLY),
+  informers.informer(CSI_NODES).handle(changeHandlers("CSINode", onChange), CHANGES_ONLY),
+  informers.informer<VolumeAttachment>(ATTACHMENTS).handle(changeHandlers("Attachment", onChange), CHANGES_ONLY),
 ];

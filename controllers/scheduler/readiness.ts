@@ -9,14 +9,20 @@ import { parseTime } from "../../client/helpers/time.js";
 /** The time limit for a device to become ready, which is the DynamicResources plugin's default. */
 export const READY_WITHIN_MS = 600_000;
 
-const waitingResults = ({ status }: ResourceClaim): readonly DeviceRequestAllocationResult[] =>
+const devicesWithBindingConditions = ({ status }: ResourceClaim): readonly DeviceRequestAllocationResult[] =>
   (status?.allocation?.devices?.results ?? []).filter(({ bindingConditions }) => bindingConditions?.length);
 
-export const hasBindingConditions = (claim: ResourceClaim): boolean => waitingResults(claim).length > 0;
+export const hasBindingConditions = (claim: ResourceClaim): boolean => devicesWithBindingConditions(claim).length > 0;
 
 /** Whether all devices of the claim are ready, or an error message if one has failed. */
 export function claimReadiness(claim: ResourceClaim): boolean | string {
-  for (const { driver, pool, device, bindingConditions = [], bindingFailureConditions = [] } of waitingResults(claim)) {
+  for (const {
+    driver,
+    pool,
+    device,
+    bindingConditions = [],
+    bindingFailureConditions = [],
+  } of devicesWithBindingConditions(claim)) {
     const deviceStatus = claim.status?.devices?.find(
       (status) => status.device === device && status.driver === driver && status.pool === pool,
     );

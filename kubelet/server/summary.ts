@@ -43,11 +43,12 @@ function buildUsageStats(
   { cpu, memory }: ComputeUsage,
   startTime: string,
   now: number,
-  limit: string | undefined,
+  memoryLimit: string | undefined,
 ): UsageStats {
   const time = formatTime(now);
   const seconds = Math.max(0, (now - Date.parse(startTime)) / 1000);
-  const available = limit === undefined ? {} : { availableBytes: Math.max(0, quantityValue(limit) - memory) };
+  const available =
+    memoryLimit === undefined ? {} : { availableBytes: Math.max(0, quantityValue(memoryLimit) - memory) };
   return {
     cpu: { time, usageNanoCores: cpu, usageCoreNanoSeconds: Math.round(cpu * seconds) },
     memory: { time, ...available, usageBytes: memory, workingSetBytes: memory, rssBytes: memory },
@@ -67,8 +68,8 @@ function podStats(
   const specs = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
   const containers = [...usage].map(([container, containerUsage]) => {
     const startedAt = statuses.find((status) => status.name === container)?.state?.running?.startedAt ?? startTime;
-    const limit = specs.find((spec) => spec.name === container)?.resources?.limits?.memory;
-    return { name: container, startTime: startedAt, ...buildUsageStats(containerUsage, startedAt, now, limit) };
+    const memoryLimit = specs.find((spec) => spec.name === container)?.resources?.limits?.memory;
+    return { name: container, startTime: startedAt, ...buildUsageStats(containerUsage, startedAt, now, memoryLimit) };
   });
   const volumes = collectVolumeStats(pod, formatTime(now), volumeUsage);
   const totals = buildUsageStats(sumOfUsage(usage.values()), startTime, now, undefined);

@@ -27,7 +27,7 @@ export class Expiry {
     this.memberLeaseSeenAt = now();
   }
 
-  private get isStale(): boolean {
+  private get isWatchStale(): boolean {
     return this.now() - this.memberLeaseSeenAt >= STALE_MS;
   }
 
@@ -39,7 +39,7 @@ export class Expiry {
 
     // Seeing a renewal of this process's own Lease proves that the watch works.
     if (name !== this.memberLeaseName) return;
-    if (this.isStale) this.reconnectedAt = at;
+    if (this.isWatchStale) this.reconnectedAt = at;
     this.memberLeaseSeenAt = at;
   }
 
@@ -49,6 +49,6 @@ export class Expiry {
 
   isExpired({ metadata, spec }: NodeLease): boolean {
     const since = Math.max(this.seen.get(metadata.name ?? "")?.at ?? 0, this.reconnectedAt);
-    return !this.isStale && this.now() - since >= (spec?.leaseDurationSeconds ?? 0) * 1000;
+    return !this.isWatchStale && this.now() - since >= (spec?.leaseDurationSeconds ?? 0) * 1000;
   }
 }

@@ -75,7 +75,7 @@ class OwnObjects<T extends Node | Pod> implements Informer<T> {
   }
 }
 
-const isSame = (a: ResourceRef, b: ResourceRef): boolean => a.group === b.group && a.resource === b.resource;
+const isSameResource = (a: ResourceRef, b: ResourceRef): boolean => a.group === b.group && a.resource === b.resource;
 
 /** Wraps the cluster-wide informers so that they expose only this process's nodes. */
 export function createOwnNodes(clusterInformers: Informers): OwnNodes {
@@ -87,8 +87,8 @@ export function createOwnNodes(clusterInformers: Informers): OwnNodes {
   );
   const pods = new OwnObjects<Pod>(clusterInformers.informer(PODS), ({ spec }) => spec?.nodeName ?? "", localNodes);
   const informerFor = (ref: ResourceRef): unknown => {
-    if (isSame(ref, NODES)) return nodes;
-    return isSame(ref, PODS) ? pods : clusterInformers.informer(ref);
+    if (isSameResource(ref, NODES)) return nodes;
+    return isSameResource(ref, PODS) ? pods : clusterInformers.informer(ref);
   };
   return {
     informers: { informer: (ref) => informerFor(ref) as never, stop: () => clusterInformers.stop() },

@@ -25,16 +25,16 @@ export function repeat(
         if (!isStopped) timer = clock.setTimeout(runAgain, ms, "periodic");
       });
   const firstRun = run();
-  let last = firstRun;
+  let latestRun = firstRun;
   const runAgain = (): void => {
-    last = run();
+    latestRun = run();
   };
   return {
     firstRun,
     async stop() {
       isStopped = true;
       clock.clearTimeout(timer);
-      await last;
+      await latestRun;
     },
   };
 }

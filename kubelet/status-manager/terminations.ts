@@ -6,7 +6,7 @@ import type { MetricFamily } from "../../api/kinds/prometheus.js";
 import type { ContainerStatus, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 
 /** The `container_type` metric label for each list of container statuses. */
-const LISTS = {
+const CONTAINER_TYPE_BY_LIST = {
   containerStatuses: "container",
   ephemeralContainerStatuses: "ephemeral_container",
   initContainerStatuses: "init_container",
@@ -18,13 +18,13 @@ interface TerminationCount {
 }
 
 export class TerminationCounts {
-  private readonly nodes = new Map<string, Map<string, TerminationCount>>();
+  private readonly countsByNode = new Map<string, Map<string, TerminationCount>>();
 
   /** Increments the counters for the containers that are terminated in `after` but were not in `before`. */
   recordStatusChange(node: string, before: PodStatus | undefined, after: PodStatus): void {
-    for (const [list, type] of Object.entries(LISTS)) {
+    for (const [list, type] of Object.entries(CONTAINER_TYPE_BY_LIST)) {
       const statusesIn = (status: PodStatus | undefined): readonly ContainerStatus[] =>
-        status?.[list as keyof typeof LISTS] ?? [];
+        status?.[list as keyof typeof CONTAINER_TYPE_BY_LIST] ?? [];
       for (const { name, state } of statusesIn(after)) {
         const { exitCode, reason = "" } = state?.terminated ?? {};
         if (exitCode === undefined) continue;
@@ -35,8 +35,8 @@ export class TerminationCounts {
   }
 
   private increment(node: string, type: string, exitCode: number, reason: string): void {
-    const counts = this.nodes.get(node) ?? new Map<string, TerminationCount>();
-    this.nodes.set(node, counts);
+    const counts = this.countsByNode.get(node) ?? new Map<string, TerminationCount>();
+    this.countsByNode.set(node, counts);
     const key = `${type} ${exitCode} ${reason}`;
     const count = counts.get(key) ?? {
       labels: { container_type: type, exit_code: `${exitCode}`, reason },
@@ -47,6 +47,6 @@ export class TerminationCounts {
   }
 
   samplesFor(node: string): MetricFamily["samples"] {
-    return [...(this.nodes.get(node)?.values() ?? [])];
+    return [...(this.countsByNode.get(node)?.values() ?? [])];
   }
 }

@@ -50,7 +50,7 @@ const RESYNC_MS = 60_000;
  * and missing pull secrets repeat until the problem is fixed.
  */
 export function createEventRepeater(): (view: PodView) => Interrupt | undefined {
-  const checks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
+  const nextChecks = new WeakMap<PodRuntime, { readonly isMounted: boolean; readonly at: number }>();
   return (view) => {
     const { runtime, now, pod, volumes, images } = view;
     if (!runtime.startTime || runtime.terminated || pod.metadata.deletionTimestamp) return undefined;
@@ -59,17 +59,17 @@ export function createEventRepeater(): (view: PodView) => Interrupt | undefined 
     if (problems.length === 0) return undefined;
 
     const period = isMounted && !runtime.containers.some(isBackingOff) ? RESYNC_MS : BACK_OFF_MS;
-    let check = checks.get(runtime);
+    let check = nextChecks.get(runtime);
     // Start a new schedule at the first check, and again when the volumes become mounted.
     if (check?.isMounted !== isMounted) {
       check = { isMounted, at: now + (isMounted ? period : FIRST_CHECK_MS) };
-      checks.set(runtime, check);
+      nextChecks.set(runtime, check);
     }
 
     return {
       at: check.at,
       apply() {
-        checks.set(runtime, { isMounted, at: now + period });
+        nextChecks.set(runtime, { isMounted, at: now + period });
         if (isMounted) return { events: images.syncWarnings(pod), silent: true };
         const failed = volumes.faults(pod).map((failure) => failure.volume);
         return {

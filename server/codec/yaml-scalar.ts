@@ -101,6 +101,6 @@ function plainDecimal(negative: boolean, digits: string, power: number): string 
   const sign = negative ? "-" : "";
   if (power < 0) return `${sign}0.${"0".repeat(-power - 1)}${digits}`;
   const integerPart = digits.slice(0, power + 1).padEnd(power + 1, "0");
-  const rest = digits.slice(power + 1);
-  return sign + integerPart + (rest ? `.${rest}` : "");
+  const fraction = digits.slice(power + 1);
+  return sign + integerPart + (fraction ? `.${fraction}` : "");
 }

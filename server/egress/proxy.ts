@@ -29,7 +29,7 @@ const hostPort = ({ host, port }: { readonly host: string; readonly port: number
   `${host.includes(":") ? `[${host}]` : host}:${port}`;
 
 /** Formats a proxy's address for error messages, omitting credentials. */
-const proxyText = ({ protocol, host }: URL): string => `${protocol}//${host}`;
+const formatProxyAddress = ({ protocol, host }: URL): string => `${protocol}//${host}`;
 
 /**
  * Whether a request is forwarded by the proxy rather than tunneled. Plain HTTP requests are forwarded, and must use an
@@ -64,7 +64,7 @@ export async function connectThrough(
 ): Promise<Duplex> {
   const { protocol, hostname, port, username, password } = proxy;
   if (!Object.hasOwn(DEFAULT_PORTS, protocol))
-    throw new Error(`the proxy ${proxyText(proxy)} is not supported: it must have http, https or socks5`);
+    throw new Error(`the proxy ${formatProxyAddress(proxy)} is not supported: it must have http, https or socks5`);
   const proxyEndpoint = {
     host: stripBrackets(hostname),
     port: Number(port) || DEFAULT_PORTS[protocol],

@@ -67,10 +67,10 @@ function compileDnsPattern(text: string): (name: string) => boolean {
 /** Compiles a DNS fault. Throws a 400 if the fault is invalid. */
 export function nameRule<How extends string>(
   fault: NameFaultOptions<How>,
-  possible: readonly How[],
+  allowedModes: readonly How[],
 ): FaultRule<string, How> {
   const input = checkOptionNames(fault, ["dns", "name", ...HOW_OFTEN]);
-  if (!possible.includes(fault.dns)) throw invalidFault(`dns must be ${oneOf(possible)}`);
+  if (!allowedModes.includes(fault.dns)) throw invalidFault(`dns must be ${oneOf(allowedModes)}`);
   checkStrings(input, ["name"]);
   checkFrequency(fault);
   return { ...fault, effect: fault.dns, matches: compileAlternatives(fault.name, compileDnsPattern) };

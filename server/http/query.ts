@@ -170,19 +170,20 @@ export interface WriteQuery {
 export function parseWriteQuery(
   query: URLSearchParams,
   kind: "CreateOptions" | "UpdateOptions" | "PatchOptions",
-  applying = false,
+  isServerSideApply = false,
 ): WriteQuery {
   const errors: FieldError[] = [];
   const force = booleanParameter(query, "force");
   const fieldManager = query.get("fieldManager") ?? "";
   if (kind === "PatchOptions") {
-    if (applying && fieldManager === "")
+    if (isServerSideApply && fieldManager === "")
       errors.push({
         type: "FieldValueRequired",
         field: "fieldManager",
         message: "Required value: is required for apply patch",
       });
-    if (!applying && force !== undefined) errors.push(forbidden("force", "may not be specified for non-apply patch"));
+    if (!isServerSideApply && force !== undefined)
+      errors.push(forbidden("force", "may not be specified for non-apply patch"));
   }
   errors.push(...validateFieldManager(fieldManager, "fieldManager"));
 

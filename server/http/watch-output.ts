@@ -26,38 +26,38 @@ export interface PausableOutput extends WatchOutput {
 /** Wraps an output so that it can be paused. `onEvents` receives the number of events in each batch. */
 export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
   /** The events that are being held back. Undefined while the output is not paused. */
-  let buffered: Buffer[] | undefined;
-  let bytes = 0;
+  let heldEvents: Buffer[] | undefined;
+  let heldBytes = 0;
   /**
    * The `onSent` callback of the latest held batch. The callbacks of earlier batches are dropped, because this one also
    * confirms that they were sent.
    */
-  let whenSent: (() => void) | undefined;
+  let latestOnSent: (() => void) | undefined;
   return {
     begin: (mediaType) => output.begin(mediaType),
     send(events, onSent) {
       onEvents?.(events.length);
-      if (!buffered) return output.send(events, onSent);
-      whenSent = onSent;
-      buffered.push(...events);
-      for (const event of events) bytes += event.length;
+      if (!heldEvents) return output.send(events, onSent);
+      latestOnSent = onSent;
+      heldEvents.push(...events);
+      for (const event of events) heldBytes += event.length;
     },
     get bufferedBytes() {
-      return output.bufferedBytes + bytes;
+      return output.bufferedBytes + heldBytes;
     },
     end() {
-      buffered = undefined;
+      heldEvents = undefined;
       output.end();
     },
     onClose: (run) => output.onClose(run),
     hold() {
-      buffered ??= [];
+      heldEvents ??= [];
     },
     release() {
-      const events = buffered;
-      buffered = undefined;
-      bytes = 0;
-      if (events?.length) output.send(events, whenSent);
+      const events = heldEvents;
+      heldEvents = undefined;
+      heldBytes = 0;
+      if (events?.length) output.send(events, latestOnSent);
     },
   };
 }
@@ -106,7 +106,7 @@ export function gzipBodyOutput(response: ServerResponse): WatchOutput {
 /** Matches an Origin header that Go's url.ParseRequestURI accepts: one that starts with a scheme or a slash. */
 const VALID_ORIGIN = /^([a-z][a-z0-9+.-]*:|\/)/i;
 /** The length prefix of a protobuf event, which WebSocket messages omit. */
-const FRAME_BYTES = 4;
+const LENGTH_PREFIX_BYTES = 4;
 const NORMAL_CLOSURE = 1000;
 
 const loadWs = loadOnce(() => import("ws"));
@@ -142,7 +142,7 @@ export async function webSocketOutput(
     },
     send(events, onSent) {
       for (const [i, event] of events.entries()) {
-        const message = binary ? event.subarray(FRAME_BYTES) : event;
+        const message = binary ? event.subarray(LENGTH_PREFIX_BYTES) : event;
         const isLast = i === events.length - 1;
         client?.send(message, { binary }, isLast && onSent ? () => onSent() : undefined);
       }

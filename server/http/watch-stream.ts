@@ -41,14 +41,14 @@ interface WatchStreamRequest {
 /** A client with more unread data than this is disconnected, and must list again. */
 const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
 /** The interval between bookmark events (upstream's cacher.bookmarkFrequency). */
-const BOOKMARK_MS = 60_000;
+const BOOKMARK_INTERVAL_MS = 60_000;
 /** A watch without `timeoutSeconds` gets a random timeout, from this minimum up to twice as long. */
 const MIN_TIMEOUT_MS = 1_800_000;
 /**
  * The last bookmark is sent this long before the watch times out, so that the client's next watch starts near the
  * current revision (cacheWatcher.nextBookmarkTime).
  */
-const BEFORE_END_MS = 2000;
+const LAST_BOOKMARK_LEAD_MS = 2000;
 
 /**
  * Streams a watch until it times out, is stopped, or the client disconnects or falls too far behind. Returns a function
@@ -127,7 +127,7 @@ export function streamWatch(
   if (query.allowWatchBookmarks) {
     const deadline = clock.now() + timeout;
     const scheduleBookmark = (): void => {
-      const delayMs = Math.min(BOOKMARK_MS, deadline - BEFORE_END_MS - clock.now());
+      const delayMs = Math.min(BOOKMARK_INTERVAL_MS, deadline - LAST_BOOKMARK_LEAD_MS - clock.now());
       if (delayMs > 0) timers.bookmark = clock.setTimeout(onBookmarkDue, delayMs);
     };
     const onBookmarkDue = (): void => {
@@ -144,7 +144,7 @@ export function streamWatch(
 }
 
 const EMPTY_BUFFER = Buffer.alloc(0);
-const INITIAL_END = { "k8s.io/initial-events-end": "true" };
+const INITIAL_EVENTS_END_ANNOTATIONS = { "k8s.io/initial-events-end": "true" };
 
 /** Encodes an event as protobuf if there is a protobuf encoder, and otherwise as a line of JSON. */
 function encodeEvent(protobuf: ProtobufResponseEncoder | undefined, type: string, object: object): Buffer {
@@ -155,7 +155,7 @@ function encodeEvent(protobuf: ProtobufResponseEncoder | undefined, type: string
 const bookmarkObject = (revision: number, isInitialEventsEnd: boolean): ApiObject => ({
   metadata: {
     resourceVersion: String(revision),
-    ...(isInitialEventsEnd ? { annotations: INITIAL_END } : {}),
+    ...(isInitialEventsEnd ? { annotations: INITIAL_EVENTS_END_ANNOTATIONS } : {}),
   },
 });
 

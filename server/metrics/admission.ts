@@ -21,14 +21,14 @@ const CALL_FAILED_CODE = 503;
 class LabelledValues<T> {
   private readonly all = new Map<string, { readonly labels: MetricLabels; value: T }>();
 
-  constructor(private readonly make: () => T) {}
+  constructor(private readonly createValue: () => T) {}
 
   /** Gets or creates a series. `labels` is called only for a new key. */
   get(key: string, labels: () => MetricLabels): { value: T } {
     let series = this.all.get(key);
     if (!series) {
       if (this.all.size >= MAX_SERIES) this.all.delete(this.all.keys().next().value as string);
-      series = { labels: labels(), value: this.make() };
+      series = { labels: labels(), value: this.createValue() };
       this.all.set(key, series);
     }
     return series;

@@ -34,13 +34,13 @@ type AuthenticationResult = "success" | "failure";
 export class ServerMetrics {
   readonly requests: RequestMetrics;
   readonly admission = new AdmissionMetrics();
-  private readonly authentication = {
+  private readonly authenticationDurations = {
     success: new Histogram(EXPONENTIAL_BUCKETS),
     failure: new Histogram(EXPONENTIAL_BUCKETS),
   };
-  private readonly attempts = { success: 0, failure: 0 };
-  private readonly users = new Map<string, number>();
-  private readonly authorization = { allowed: 0, denied: 0 };
+  private readonly authenticationAttempts = { success: 0, failure: 0 };
+  private readonly requestsByUser = new Map<string, number>();
+  private readonly authorizationAttempts = { allowed: 0, denied: 0 };
 
   constructor(
     private readonly kinds: KindCatalogue,
@@ -52,15 +52,15 @@ export class ServerMetrics {
   /** Wraps an authenticator, and counts the requests that it checks. */
   instrumentAuthenticator(authenticator: Authenticator): Authenticator {
     let requestCount = 0;
-    let seconds = 0;
+    let lastMeasuredSeconds = 0;
     const record = (startTime: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
       const result: AuthenticationResult = user ? "success" : "failure";
-      if (startTime !== undefined) seconds = (performance.now() - startTime) / 1000;
-      this.attempts[result]++;
-      this.authentication[result].observe(seconds);
+      if (startTime !== undefined) lastMeasuredSeconds = (performance.now() - startTime) / 1000;
+      this.authenticationAttempts[result]++;
+      this.authenticationDurations[result].observe(lastMeasuredSeconds);
       if (user) {
         const label = userLabel(user.name);
-        this.users.set(label, (this.users.get(label) ?? 0) + 1);
+        this.requestsByUser.set(label, (this.requestsByUser.get(label) ?? 0) + 1);
       }
       return user;
     };
@@ -83,13 +83,13 @@ export class ServerMetrics {
     return (requestor, apiRequest) => {
       const startTime = performance.now();
       const onAllowed = (user: UserInfo): UserInfo => {
-        this.authorization.allowed++;
+        this.authorizationAttempts.allowed++;
         this.requests.track(apiRequest, startTime);
         return user;
       };
       const onRejected = (error: unknown): never => {
         if (error instanceof TooManyRequests) this.requests.dropped(apiRequest);
-        else if (error instanceof ApiError && error.code === 403) this.authorization.denied++;
+        else if (error instanceof ApiError && error.code === 403) this.authorizationAttempts.denied++;
         throw error;
       };
       try {
@@ -113,7 +113,7 @@ export class ServerMetrics {
       build_date: buildDate,
       go_version: goVersion,
     };
-    const results = Object.entries(this.authentication);
+    const results = Object.entries(this.authenticationDurations);
     const serverFamilies: readonly MetricFamily[] = [
       {
         name: "kubernetes_build_info",
@@ -125,7 +125,7 @@ export class ServerMetrics {
         name: "authentication_attempts",
         help: "[ALPHA] Counter of authenticated attempts.",
         type: "counter",
-        samples: Object.entries(this.attempts).map(([result, value]) => ({ labels: { result }, value })),
+        samples: Object.entries(this.authenticationAttempts).map(([result, value]) => ({ labels: { result }, value })),
       },
       {
         name: "authentication_duration_seconds",
@@ -137,13 +137,13 @@ export class ServerMetrics {
         name: "authenticated_user_requests",
         help: "[ALPHA] Counter of authenticated requests broken out by username.",
         type: "counter",
-        samples: [...this.users].map(([username, value]) => ({ labels: { username }, value })),
+        samples: [...this.requestsByUser].map(([username, value]) => ({ labels: { username }, value })),
       },
       {
         name: "authorization_attempts_total",
         help: "[ALPHA] Counter of authorization attempts broken down by result. It can be either 'allowed', 'denied', 'no-opinion' or 'error'.",
         type: "counter",
-        samples: Object.entries(this.authorization).map(([result, value]) => ({ labels: { result }, value })),
+        samples: Object.entries(this.authorizationAttempts).map(([result, value]) => ({ labels: { result }, value })),
       },
     ];
     return formatMetrics([

@@ -51,8 +51,8 @@ const aggregatedApis = (store: Store): readonly MetricFamily[] => [
     "[ALPHA] Gauge of APIServices which are marked as unavailable broken down by APIService name.",
     store.list(storagePrefix(apiService)).entries.map((entry) => {
       const { metadata, status } = decodeEntry(entry, apiService);
-      const found = (status?.conditions ?? []).find(({ type }: { type: string }) => type === "Available");
-      return { labels: { name: metadata.name ?? "" }, value: found?.status === "False" ? 1 : 0 };
+      const availableCondition = (status?.conditions ?? []).find(({ type }: { type: string }) => type === "Available");
+      return { labels: { name: metadata.name ?? "" }, value: availableCondition?.status === "False" ? 1 : 0 };
     }),
   ),
 ];
@@ -72,9 +72,9 @@ function priorityLevels(flows: FlowControl): readonly MetricFamily[] {
     const [_user, verb] = flow.details();
     return ["get", "list", "watch"].includes(verb);
   });
-  const seatBoundSamples = (by: keyof SeatBounds): readonly MetricSample[] =>
-    flows.bounds.map((level) => ({ labels: { priority_level: level.name }, value: level.bounds[by] }));
-  const name = (end: string): string => `apiserver_flowcontrol_${end}`;
+  const seatBoundSamples = (bound: keyof SeatBounds): readonly MetricSample[] =>
+    flows.bounds.map((level) => ({ labels: { priority_level: level.name }, value: level.bounds[bound] }));
+  const name = (suffix: string): string => `apiserver_flowcontrol_${suffix}`;
   return [
     counter(
       name("dispatched_requests_total"),

@@ -38,21 +38,21 @@ function toWriteDecision(
   { entry, current }: CurrentState,
 ): WriteDecision {
   if (action === "none") return { action };
-  const unchanged = entry !== undefined && object === current;
+  const isUnchanged = entry !== undefined && object === current;
   // Reuse the stored form of an unchanged object, because converting it could reorder its fields.
   const stored =
-    unchanged && (kind.schema.builtIn || action === "delete")
+    isUnchanged && (kind.schema.builtIn || action === "delete")
       ? decodeEntry(entry, storedKind(kind))
       : toStorageVersion(kind, object, services);
   // Skip a write that would store the same bytes. Source: etcd3 store.GuaranteedUpdate.
-  if (unchanged && action === "put" && isStored(entry, kind, stored)) return { action: "none" };
+  if (isUnchanged && action === "put" && isStored(entry, kind, stored)) return { action: "none" };
 
   const { schema } = storedKind(kind);
   if (action === "delete")
     return {
       action,
       encode: (revision) =>
-        unchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAt(stored, revision, schema),
+        isUnchanged ? encodeDeleted(entry, stored, revision, schema) : encodeAt(stored, revision, schema),
     };
 
   const encode = (revision: number): EncodedValue =>
@@ -67,7 +67,7 @@ function toWriteDecision(
  * Simulates a storage round trip, dropping fields that a custom resource's storage version lacks. Source:
  * registry.DryRunnableStorage.
  */
-const readBack = (services: DecisionServices, kind: Kind, object: ApiObject): ApiObject =>
+const simulateRoundTrip = (services: DecisionServices, kind: Kind, object: ApiObject): ApiObject =>
   toServedVersion(kind, toStorageVersion(kind, object, services), services);
 
 /** Adds a write that commits atomically with the enclosing write. */
@@ -102,7 +102,7 @@ export async function commit<T extends ApiObject>(
     if (ctx.dryRun) {
       const isStoredInOtherVersion = !kind.schema.builtIn && kind.storedAs !== undefined;
       if (decision.action === "put" && isStoredInOtherVersion)
-        decision = { action: "put", object: readBack(attempt, kind, decision.object) };
+        decision = { action: "put", object: simulateRoundTrip(attempt, kind, decision.object) };
       return { action: "none" };
     }
 

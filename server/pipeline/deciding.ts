@@ -48,11 +48,11 @@ export function write(
   services: Services,
   key: () => string,
   decide: (current: KeyValue | undefined, services: DecisionServices) => WriteDecision,
-  canWait = false,
+  isLowPriority = false,
 ): Promise<WriteOutcome> {
   const attempts = new WriteAttempts(services);
   return retryWhilePending(
-    () => services.store.write(key(), (current, draft) => decide(current, attempts.begin(draft)), canWait),
+    () => services.store.write(key(), (current, draft) => decide(current, attempts.begin(draft)), isLowPriority),
     services.waitExternal,
   );
 }

@@ -83,9 +83,9 @@ export function readRequestHeaders({
 
 /** Prepares the headers of a non-upgrade request for forwarding, modifying them in place. */
 export function toForwardedHeaders(headers: ProxyHeaders, uri: string): ProxyHeaders {
-  const hasTrailers = splitTokens(headers.get("Te")).some((token) => token.toLowerCase() === "trailers");
+  const acceptsTrailers = splitTokens(headers.get("Te")).some((token) => token.toLowerCase() === "trailers");
   removeHopByHop(headers);
-  if (hasTrailers) headers.set("Te", ["trailers"]);
+  if (acceptsTrailers) headers.set("Te", ["trailers"]);
   return headers.set("X-Forwarded-Uri", [uri]);
 }
 

@@ -15,7 +15,7 @@ import type {
   SerializedEvent,
   WatchMessage,
 } from "./messages.js";
-import { textAt } from "./store.js";
+import { textAtRevision } from "./store.js";
 
 export interface OriginOptions {
   readonly services: Services;
@@ -32,7 +32,7 @@ const serializeEntry = (entry: KeyValue): SerializedEntry => {
 const serializeEvent = ({ type, entry }: StoreEvent): SerializedEvent => ({ type, entry: serializeEntry(entry) });
 
 /** Thrown by a write when the data that it read has changed. */
-const CHANGED = Symbol("changed");
+const STALE_READ = Symbol("changed");
 
 /**
  * Creates the handlers for one replica's calls. `onWatchMessage` receives the events of the replica's watches. The
@@ -107,7 +107,7 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
   const toWriteDecision = (change: ReplicaChange): WriteDecision => {
     const kind = kinds.stored.find((candidate) => change.key.startsWith(storagePrefix(candidate)));
     const encode = (revision: number) => ({
-      ...fromReplicaText(kind, textAt(change, revision)),
+      ...fromReplicaText(kind, textAtRevision(change, revision)),
       seldomRead: change.seldomRead,
     });
     return { action: change.type, encode };
@@ -117,18 +117,18 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
   const primary = changes[changes.length - 1];
   try {
     const { revision } = await store.write(primary.key, (_, draft) => {
-      if (hasChanged(draft, proposal)) throw CHANGED;
+      if (hasStaleReads(draft, proposal)) throw STALE_READ;
       if (primary.type === "put" && !draft.get(primary.key)) checkCapacity?.(primary.key);
       for (const change of changes.slice(0, -1)) draft.alsoWrite(change.key, () => toWriteDecision(change));
       return toWriteDecision(primary);
     });
     return revision;
   } catch (error) {
-    if (error === CHANGED) return undefined;
+    if (error === STALE_READ) return undefined;
     throw error;
   }
 }
 
-const hasChanged = (draft: Draft, { keys, prefixes }: ReplicaWrite): boolean =>
+const hasStaleReads = (draft: Draft, { keys, prefixes }: ReplicaWrite): boolean =>
   keys.some(([key, revision]) => (draft.get(key)?.revision ?? 0) !== revision) ||
   prefixes.some(([prefix, fingerprint]) => listFingerprint(draft.list(prefix).entries) !== fingerprint);

@@ -39,7 +39,13 @@ export function createReplicaServer(
   });
 
   const { services, authenticator, aggregator } = server;
-  const context = createServerContext({ services, clock, authenticator, aggregator, nonResource });
+  const context = createServerContext({
+    services,
+    clock,
+    authenticator,
+    aggregator,
+    nonResource: rejectNonResourceRequest,
+  });
   const contexts = new WeakMap<IncomingMessage, ServerContext>();
   const routes = createRoutes((request) => contexts.get(request) ?? context, { http: HTTP_SERVER_OPTIONS });
 
@@ -86,7 +92,7 @@ export function createReplicaServer(
 const namesOf = (plugins: readonly { readonly name: string }[]): readonly { readonly name: string }[] =>
   plugins.map(({ name }) => ({ name }));
 
-const nonResource = async (): Promise<never> => {
+const rejectNonResourceRequest = async (): Promise<never> => {
   throw new Error("only writes of objects come here");
 };
 

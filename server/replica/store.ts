@@ -100,7 +100,7 @@ export class RemoteStore implements Store {
 
       const changes = events.map(toReplicaChange);
       const revision = await this.channel.call("commit", {
-        ...view.proposal,
+        ...view.recordedReads,
         changes: changes as unknown as ReplicaWrite["changes"],
       });
       // The commit is refused if any data that this attempt read has changed. In that case, evaluate the write again.
@@ -111,7 +111,7 @@ export class RemoteStore implements Store {
       return {
         ...outcome,
         revision,
-        entry: deserializeEntry({ key, revision, created, text: textAt(primaryChange, revision) }),
+        entry: deserializeEntry({ key, revision, created, text: textAtRevision(primaryChange, revision) }),
       };
     }
   }
@@ -172,7 +172,7 @@ class RecordingView implements StoreView {
     return result;
   }
 
-  get proposal(): Omit<ReplicaWrite, "changes"> {
+  get recordedReads(): Omit<ReplicaWrite, "changes"> {
     return { keys: [...this.#keys], prefixes: [...this.#prefixes] };
   }
 }
@@ -192,5 +192,5 @@ function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaCha
 }
 
 /** Returns a change's JSON with its temporary resourceVersion replaced by the committed revision. */
-export const textAt = ({ text, placeholder: [offset, length] }: ReplicaChange, revision: number): string =>
+export const textAtRevision = ({ text, placeholder: [offset, length] }: ReplicaChange, revision: number): string =>
   text.slice(0, offset) + revision + text.slice(offset + length);

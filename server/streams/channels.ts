@@ -23,7 +23,7 @@ export class Channels {
   private readonly messages: MessageWriter;
   private readonly backpressure: Backpressure;
   private readonly isBase64: boolean;
-  private readonly canClose: boolean;
+  private readonly canCloseChannels: boolean;
 
   /** Creates `count` channels. */
   constructor(
@@ -34,7 +34,7 @@ export class Channels {
     this.messages = messages;
     this.backpressure = new Backpressure(socket, clock);
     this.isBase64 = protocol.includes("base64.");
-    this.canClose = protocol.startsWith("v5.");
+    this.canCloseChannels = protocol.startsWith("v5.");
     socket.on("message", (message: Buffer) => this.handleMessage(message));
     socket.on("close", () => {
       this.backpressure.stop();
@@ -81,21 +81,21 @@ export class Channels {
   }
 
   private handleMessage(message: Buffer): void {
-    const [first] = message;
-    if (first === undefined) return;
-    if (this.canClose && first === CLOSE) {
-      this.close(message);
+    const [firstByte] = message;
+    if (firstByte === undefined) return;
+    if (this.canCloseChannels && firstByte === CLOSE) {
+      this.closeChannel(message);
       return;
     }
 
     const hasPayload = message.length > 1;
     if (!hasPayload) return;
-    const channel = this.isBase64 ? first - ASCII_ZERO : first;
+    const channel = this.isBase64 ? firstByte - ASCII_ZERO : firstByte;
     this.readers.get(channel)?.onData(this.isBase64 ? decodeBase64(message) : message.subarray(1));
   }
 
   /** Handles a client's message that closes a channel. An invalid message closes the whole connection. */
-  private close(message: Buffer): void {
+  private closeChannel(message: Buffer): void {
     // Treat a message of the wrong length as if it named a channel that does not exist.
     const channel = message.length === 2 ? message[1] : this.count;
     if (channel >= this.count) this.messages.close();

@@ -48,7 +48,7 @@ export function execIn(
   const notRunningError = isRunning(pod, target.container) ? undefined : `container not found ("${target.container}")`;
   return serveSession(call, streamOptions, notRunningError, {
     command,
-    failure: "error executing command in container",
+    errorPrefix: "error executing command in container",
     start: async (streams, terminal) => {
       const initialSize = await terminal?.first;
       const session = await call.pods.exec(target, command, streams, initialSize);
@@ -93,7 +93,7 @@ export function attachTo(
   };
   return serveSession(call, { ...streamOptions, tty }, notRunningError ?? ttyError, {
     command: [],
-    failure: "error attaching to container",
+    errorPrefix: "error attaching to container",
     start,
   });
 }
@@ -114,7 +114,7 @@ interface SessionStart {
   /** Empty for attach. */
   readonly command: readonly string[];
   /** The prefix of error messages. */
-  readonly failure: string;
+  readonly errorPrefix: string;
   start(streams: CommandStreams, terminal: TerminalSizes | undefined): Promise<ContainerSession>;
 }
 
@@ -123,7 +123,7 @@ async function serveSession(
   call: StreamCall,
   options: StreamOptions,
   errorText: string | undefined,
-  { command, failure, start }: SessionStart,
+  { command, errorPrefix, start }: SessionStart,
 ): Promise<void> {
   const request = call.request.raw;
   // A terminal merges stderr into stdout, so there is no separate stderr stream.
@@ -139,5 +139,5 @@ async function serveSession(
     : await spdyClient(call, connection, streamOptions, command);
   if (!client) return;
   const terminal = options.tty ? new TerminalSizes(call.clock) : undefined;
-  await run(client, (streams) => start(streams, terminal), failure, call.clock, terminal);
+  await run(client, (streams) => start(streams, terminal), errorPrefix, call.clock, terminal);
 }

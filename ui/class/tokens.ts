@@ -1,9 +1,9 @@
 /** Builds and classifies the tokens in class links. A token's prefix determines which page is shown. */
-const BOARD = "board.";
-const LEARNER = "learner.";
+const BOARD_PREFIX = "board.";
+const LEARNER_PREFIX = "learner.";
 
-export const boardToken = (secret: string): string => BOARD + secret;
-export const learnerToken = (secret: string): string => LEARNER + secret;
+export const boardToken = (secret: string): string => BOARD_PREFIX + secret;
+export const learnerToken = (secret: string): string => LEARNER_PREFIX + secret;
 /** Returns the token that opens a learner's page for the teacher. */
 export const visitToken = (board: string, id: string): string => `${board}/${encodeURIComponent(id)}`;
 
@@ -11,12 +11,12 @@ export const visitToken = (board: string, id: string): string => `${board}/${enc
  * Whether a token opens the teacher's board. With a `/` and a learner's ID appended, it opens that learner's page
  * instead.
  */
-export const opensBoard = (token: string): boolean => token.startsWith(BOARD) && !token.includes("/");
+export const opensBoard = (token: string): boolean => token.startsWith(BOARD_PREFIX) && !token.includes("/");
 /** Whether a token belongs to a learner. */
-export const opensLearner = (token: string): boolean => token.startsWith(LEARNER);
+export const opensLearner = (token: string): boolean => token.startsWith(LEARNER_PREFIX);
 /**
  * Whether the token opens a learner's page in a class, for the learner or the teacher. Such a page offers the files for
  * using kubectl on one's own machine.
  */
 export const hasKit = (token: string): boolean =>
-  opensLearner(token) || (token.startsWith(BOARD) && token.includes("/"));
+  opensLearner(token) || (token.startsWith(BOARD_PREFIX) && token.includes("/"));

@@ -1,13 +1,13 @@
 /** HTTP responses in the format of Go's net/http. */
 import type { WebResponse } from "../web/http.js";
 
-const TEXT = "text/plain; charset=utf-8";
+const PLAIN_TEXT_TYPE = "text/plain; charset=utf-8";
 
 /** The subset of Go's http.DetectContentType that simulated programs need. */
 function detectContentType(body: string): string {
   if (/^\s*<(?:!doctype html|html|head|body|h1|div|p|a|br|table|script|style|title|!--)[\s>]/i.test(body))
     return "text/html; charset=utf-8";
-  return /^\s*<\?xml/.test(body) ? "text/xml; charset=utf-8" : TEXT;
+  return /^\s*<\?xml/.test(body) ? "text/xml; charset=utf-8" : PLAIN_TEXT_TYPE;
 }
 
 export const createTextResponse = (
@@ -22,7 +22,7 @@ export const createTextResponse = (
 
 /** Like Go's http.Error. */
 export const httpError = (text: string, status: number): WebResponse =>
-  createTextResponse(`${text}\n`, status, { "Content-Type": TEXT, "X-Content-Type-Options": "nosniff" });
+  createTextResponse(`${text}\n`, status, { "Content-Type": PLAIN_TEXT_TYPE, "X-Content-Type-Options": "nosniff" });
 
 export const notFound = (): WebResponse => httpError("404 page not found", 404);
 
@@ -33,10 +33,10 @@ const escapeAttribute = (text: string): string =>
 export const httpRedirect = (location: string, status: number): WebResponse => ({
   status,
   headers: { "Content-Type": "text/html; charset=utf-8", Location: location },
-  body: `<a href="${escapeAttribute(location)}">${STATUS[status] ?? ""}</a>.\n\n`,
+  body: `<a href="${escapeAttribute(location)}">${REDIRECT_STATUS_TEXTS[status] ?? ""}</a>.\n\n`,
 });
 
-const STATUS: Readonly<Record<number, string>> = {
+const REDIRECT_STATUS_TEXTS: Readonly<Record<number, string>> = {
   301: "Moved Permanently",
   302: "Found",
   303: "See Other",

@@ -50,7 +50,7 @@ async function queryRedis(process: Process, name: string, words: readonly string
   }
 }
 
-async function answer({ path, query }: WebRequest, process: Process): Promise<WebResponse> {
+async function handleRequest({ path, query }: WebRequest, process: Process): Promise<WebResponse> {
   const html = { "Content-Type": "text/html" };
   if (path === "/" || path === "/index.html") return { headers: html, body: PAGE };
   if (path !== "/guestbook.php") return { status: 404, headers: html, body: "Not Found\n" };
@@ -73,7 +73,7 @@ async function answer({ path, query }: WebRequest, process: Process): Promise<We
 
 export const frontend: Program = (process) =>
   serveUntilStopped(process, 80, async (request, child) => {
-    const reply = await answer(request, child);
+    const reply = await handleRequest(request, child);
     const { referer = "-", "user-agent": agent = "-" } = request.headers;
     const line = accessLine(request, child.now(), reply.status ?? 200, Buffer.byteLength(reply.body ?? ""));
     await process.stdout.write(`${line} "${referer}" "${agent}"\n`);

@@ -32,7 +32,7 @@ export class RedisSession {
   lastCommand = "NULL";
   private readonly requests: (readonly string[])[] = [];
   /** Whether a blocking command is waiting for its reply. */
-  private isBusy = false;
+  private isBlocked = false;
   /** Set by `QUIT`. The connection ends after the last reply. */
   isQuitting = false;
 
@@ -95,7 +95,7 @@ export class RedisSession {
 
   /** Processes requests in order. A blocking command delays the following ones. */
   private processRequests(): void {
-    if (this.isBusy) return;
+    if (this.isBlocked) return;
     let text = "";
     while (this.requests.length > 0 && !this.isQuitting && !this.isClosed) {
       const reply = this.server.handleCommand(this, this.requests.shift() as readonly string[]);
@@ -111,10 +111,10 @@ export class RedisSession {
 
   /** Suspends request processing until a blocking command has its reply. */
   private blockUntil(reply: Promise<RedisReply>): void {
-    this.isBusy = true;
+    this.isBlocked = true;
     this.server.process.background(
       reply.then((delayedReply: RedisReply) => {
-        this.isBusy = false;
+        this.isBlocked = false;
         this.runGuarded(() => {
           this.send(encode(delayedReply));
           this.processRequests();

@@ -2,9 +2,9 @@
 import type { ProgramOutput } from "../../program.js";
 import { textWidth } from "../../shell/terminal/width.js";
 
-export function pad(text: string, width: number, isRight = false): string {
+export function pad(text: string, width: number, alignRight = false): string {
   const gap = " ".repeat(Math.max(0, width - textWidth(text)));
-  return isRight ? gap + text : text + gap;
+  return alignRight ? gap + text : text + gap;
 }
 
 /** The width of each column's widest cell. */

@@ -17,7 +17,7 @@ function streamTo(peer: UdpPeer, getSocket: () => Datagrams): Duplex {
     write(message: Uint8Array, _encoding, done) {
       getSocket()
         .send(message, peer.address, peer.port)
-        .then((isHeard) => done(isHeard ? null : new SystemError("ECONNREFUSED")), done);
+        .then((hasListener) => done(hasListener ? null : new SystemError("ECONNREFUSED")), done);
     },
     destroy(error, done) {
       getSocket().close();

@@ -9,14 +9,14 @@ export const hostname = printingProgram((process) => {
 
   const ownHostsEntry = readHostsFile(process.files).find(([address]) => address === network.address);
   const [_address, fqdn = name] = ownHostsEntry ?? [];
-  const texts: Readonly<Record<string, string>> = {
+  const outputByOption: Readonly<Record<string, string>> = {
     i: network.address,
     I: `${network.address} `,
     f: fqdn,
     s: name.split(".")[0],
     d: fqdn.split(".").slice(1).join("."),
   };
-  const option = Object.keys(texts).find(options.has);
-  const text = option === undefined ? name : texts[option];
+  const option = Object.keys(outputByOption).find(options.has);
+  const text = option === undefined ? name : outputByOption[option];
   return `${text}\n`;
 });

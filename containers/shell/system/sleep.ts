@@ -1,14 +1,14 @@
 import type { Program } from "../../program.js";
 import { UsageError } from "../options.js";
 
-const FACTORS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 /** Parses a duration such as `1.5`, `10m` or `infinity` into milliseconds. Throws UsageError. */
 export function parseDuration(text: string): number {
   if (/^inf(inity)?$/i.test(text)) return Number.POSITIVE_INFINITY;
   const [, digits, unit = ""] = /^(\d+\.?\d*|\.\d+)([smhd]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
-  return Number(digits) * FACTORS[unit] * 1000;
+  return Number(digits) * SECONDS_PER_UNIT[unit] * 1000;
 }
 
 /** Ten years, the longest sleep in milliseconds. */

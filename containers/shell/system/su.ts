@@ -37,7 +37,7 @@ export function runAs(
 }
 
 export const su: Program = async (process) => {
-  const isLogin = process.args.includes("-");
+  const hasLoneDash = process.args.includes("-");
   const args = process.args.filter((arg) => arg !== "-");
   const options = readOptions(args, "c,command: s,shell: l,login m,p,preserve-environment");
   if (process.files.user.uid !== 0)
@@ -54,7 +54,7 @@ export const su: Program = async (process) => {
 
   const shell = options.value("s") ?? account.shell;
   const userEnv = { HOME: account.home, SHELL: shell, ...(account.uid === 0 ? {} : { USER: name, LOGNAME: name }) };
-  const isLoginShell = isLogin || options.has("l");
+  const isLoginShell = hasLoneDash || options.has("l");
   const inheritedEnv = isLoginShell
     ? [...process.env].filter(([variable]) => variable === "TERM" || variable === "PATH")
     : [...process.env];

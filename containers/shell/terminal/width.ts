@@ -43,11 +43,11 @@ export function suffixWithin(text: string, columns: number): string {
   return chars.slice(from).join("");
 }
 
-const TAB = 8;
+const DEFAULT_TAB_WIDTH = 8;
 
 /** Renders a character for the terminal. `column` determines the width of a tab. */
-export function renderChar(char: string, column: number, tab = TAB): string {
-  if (char === "\t") return " ".repeat(tab - (column % tab));
+export function renderChar(char: string, column: number, tabWidth = DEFAULT_TAB_WIDTH): string {
+  if (char === "\t") return " ".repeat(tabWidth - (column % tabWidth));
   if (char === "\x7f") return "^?";
   // Lone surrogates in this range stand for bytes that are not valid UTF-8 (see `decode` in language/bytes.ts).
   if (char >= "\udc80" && char <= "\udcff") return "?";

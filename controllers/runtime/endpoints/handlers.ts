@@ -10,10 +10,10 @@ import { indexServices, labelsChanged, podEndpointsChanged } from "./pods.js";
 export function watchServicesAndPods(
   services: Informer<Service>,
   pods: Informer<Pod>,
-  add: (key: string) => void,
+  enqueue: (key: string) => void,
 ): (() => void)[] {
   const servicesOf = indexServices(services);
-  const enqueueService = (service: Service): void => add(keyOf(service));
+  const enqueueService = (service: Service): void => enqueue(keyOf(service));
   const enqueueServicesOf = (pod: Pod): void => {
     for (const service of servicesOf(pod)) enqueueService(service);
   };

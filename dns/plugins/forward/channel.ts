@@ -67,18 +67,18 @@ export function openTcp(endpoint: UpstreamAddress, timeout: number): Promise<Cha
 
     // Node emits `close` after `error`, so an error is saved here and reported from the `close` handler.
     let failure: Error | undefined;
-    let opened = false;
+    let hasConnected = false;
     socket.on("connect", () => {
       clearTimeout(timer);
-      opened = true;
+      hasConnected = true;
       resolve(channel);
     });
     socket.on("error", (error) => {
-      failure = networkError(opened ? "read tcp" : "dial tcp", endpoint, error);
+      failure = networkError(hasConnected ? "read tcp" : "dial tcp", endpoint, error);
     });
     socket.on("close", () => {
       clearTimeout(timer);
-      if (opened) channel.onEnd(failure);
+      if (hasConnected) channel.onEnd(failure);
       else reject(failure ?? new Error(`dial tcp ${formatHostPort(endpoint)}: closed`));
     });
     const onData = readFrames((message) => channel.onMessage(message));

@@ -23,8 +23,8 @@ export function createHealth(
   onFailure: () => void,
 ): UpstreamHealth {
   let fails = 0;
-  let checking = false;
-  let stopped = false;
+  let isChecking = false;
+  let isStopped = false;
   let timer: NodeJS.Timeout | undefined;
 
   const probe = async (): Promise<void> => {
@@ -39,11 +39,11 @@ export function createHealth(
     try {
       await upstream.query(query, forceTcp ? "tcp" : "udp");
       fails = 0;
-      checking = false;
+      isChecking = false;
     } catch {
       fails++;
       onFailure();
-      if (stopped) return;
+      if (isStopped) return;
       timer = setTimeout(() => void probe(), health.interval);
       timer.unref();
     }
@@ -53,12 +53,12 @@ export function createHealth(
       return fails;
     },
     check() {
-      if (checking || stopped) return;
-      checking = true;
+      if (isChecking || isStopped) return;
+      isChecking = true;
       void probe();
     },
     stop() {
-      stopped = true;
+      isStopped = true;
       clearTimeout(timer);
     },
   };

@@ -19,7 +19,7 @@ interface DnsLogEntry {
 }
 
 const EMPTY = "-";
-const MIN_SIZE = 512;
+const MIN_UDP_BUFFER_SIZE = 512;
 /** Larger than any answer. */
 const NO_SIZE_LIMIT = 1 << 24;
 
@@ -68,7 +68,7 @@ const FIELDS: Readonly<Record<string, (entry: DnsLogEntry) => string>> = {
   "{>opcode}": ({ request }) => String(opcodeOf(request)),
   "{>do}": ({ request }) => String(wantsSignatures(request.edns)),
   "{>bufsize}": ({ request }) =>
-    String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_SIZE) : MAX_MESSAGE),
+    String(request.transport.startsWith("udp") ? Math.max(request.edns?.size ?? 0, MIN_UDP_BUFFER_SIZE) : MAX_MESSAGE),
   "{rcode}": ({ answer }) => rcodeName(answer.rcode),
   "{rsize}": (entry) => String(responseSize(entry)),
   "{duration}": ({ durationMs }) => formatSeconds(durationMs),

@@ -14,14 +14,14 @@ const LIST_META = `${META}.v1.ListMeta`;
 type EntryDecoder = (entry: KeyValue, kind: Kind) => object;
 
 /** Caches each stored entry's encoded message, which lists and watches share. */
-const messages = new WeakMap<KeyValue, { readonly schema: KindSchema; readonly bytes: Buffer }>();
+const messageCache = new WeakMap<KeyValue, { readonly schema: KindSchema; readonly bytes: Buffer }>();
 
 function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer {
   const { schema } = kind;
-  const cached = messages.get(entry);
+  const cached = messageCache.get(entry);
   if (cached?.schema === schema) return cached.bytes;
   const bytes = encodeMessage(schema.name, decodeEntry(entry, kind), /* isStored */ true);
-  messages.set(entry, { schema, bytes });
+  messageCache.set(entry, { schema, bytes });
   return bytes;
 }
 

@@ -73,18 +73,19 @@ const TIME_SLICE_MS = 20;
  */
 export async function serveIndex(
   documents: OpenApiDocuments,
-  aggregated: ReadonlyMap<string, string>,
+  aggregatedUrls: ReadonlyMap<string, string>,
   { reply }: NonResourceRequest,
 ): Promise<void> {
   const paths: Record<string, { readonly serverRelativeURL: string }> = {};
-  let startTime = performance.now();
-  const names = aggregated.size > 0 ? [...new Set([...documents.names, ...aggregated.keys()])].sort() : documents.names;
+  let sliceStart = performance.now();
+  const names =
+    aggregatedUrls.size > 0 ? [...new Set([...documents.names, ...aggregatedUrls.keys()])].sort() : documents.names;
   for (const name of names) {
     const local = documents.v3(name);
-    paths[name] = { serverRelativeURL: local ? urlOf(name, local) : (aggregated.get(name) as string) };
-    if (performance.now() - startTime < TIME_SLICE_MS) continue;
+    paths[name] = { serverRelativeURL: local ? urlOf(name, local) : (aggregatedUrls.get(name) as string) };
+    if (performance.now() - sliceStart < TIME_SLICE_MS) continue;
     await setImmediate();
-    startTime = performance.now();
+    sliceStart = performance.now();
   }
   sendContent(reply, "text/plain; charset=utf-8", new Date(), Buffer.from(JSON.stringify({ paths })));
 }

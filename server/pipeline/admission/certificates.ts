@@ -92,12 +92,12 @@ export const certificateSubjectRestriction: AdmissionPlugin = {
   operations: ["CREATE"],
   validate(attributes) {
     if (!isWriteOf(attributes, SIGNING_REQUESTS) || attributes.object.spec?.signerName !== CLIENT_SIGNER) return;
-    if (organizations(attributes).includes(MASTERS))
+    if (requestedOrganizations(attributes).includes(MASTERS))
       throw admissionForbidden(attributes, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
   },
 };
 
-function organizations(attributes: AdmissionAttributes<CertificateSigningRequest>): readonly string[] {
+function requestedOrganizations(attributes: AdmissionAttributes<CertificateSigningRequest>): readonly string[] {
   try {
     return parseCertificateRequest(attributes.object?.spec?.request).subject.organization;
   } catch (error) {

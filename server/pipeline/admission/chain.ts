@@ -128,7 +128,10 @@ function pluginsByOperation(
 /** Creates the chain for a list of plugins. */
 export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metrics?: ChainMetrics): Admission {
   // Most plugins implement only one step and a few operations, so filter them once instead of for each request.
-  const lists = { admit: pluginsByOperation(plugins, "admit"), validate: pluginsByOperation(plugins, "validate") };
+  const pluginsByStep = {
+    admit: pluginsByOperation(plugins, "admit"),
+    validate: pluginsByOperation(plugins, "validate"),
+  };
   const webhookPlugins = plugins.filter((plugin) => plugin.hasWebhooks);
 
   const runPlugins = (
@@ -136,21 +139,21 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
     { operation }: AdmissionAttributes,
     run: (plugin: AdmissionPlugin) => void,
   ): void => {
-    const list = lists[step][operation];
+    const stepPlugins = pluginsByStep[step][operation];
     const timestamps = metrics?.beginStep(step, operation) ? [performance.now()] : undefined;
     let index = 0;
     try {
-      for (; index < list.length; index++) {
-        run(list[index]);
+      for (; index < stepPlugins.length; index++) {
+        run(stepPlugins[index]);
         timestamps?.push(performance.now());
       }
     } catch (error) {
       // PendingDecision is not a rejection. The write is waiting for an external call, and will be counted when
       // admission runs again.
-      if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, index);
+      if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, stepPlugins, index);
       throw error;
     }
-    metrics?.endStep(step, operation, list, undefined, timestamps);
+    metrics?.endStep(step, operation, stepPlugins, undefined, timestamps);
   };
 
   return {

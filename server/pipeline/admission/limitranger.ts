@@ -34,11 +34,11 @@ export const limitRanger: AdmissionPlugin = {
   name: "LimitRanger",
   operations: ["CREATE", "UPDATE"],
   admit(attributes, _ctx, services) {
-    if (!applies(attributes) || !isWriteOf(attributes, PODS, attributes.subresource)) return;
+    if (!isSubjectToLimits(attributes) || !isWriteOf(attributes, PODS, attributes.subresource)) return;
     for (const range of listLimitRanges(attributes, services)) setDefaults(attributes.object, itemsOf(range));
   },
   validate(attributes, _ctx, services) {
-    if (!attributes.object || !applies(attributes)) return;
+    if (!attributes.object || !isSubjectToLimits(attributes)) return;
     for (const range of listLimitRanges(attributes, services)) {
       const errors = [...new Set(itemsOf(range).flatMap((item) => validateLimits(item, attributes)))];
       if (errors.length === 0) continue;
@@ -54,7 +54,7 @@ function validateLimits(item: LimitRangeItem, attributes: AdmissionAttributes): 
 }
 
 /** Limits apply to every write of a claim and to the creation and resize of a pod, unless the object is terminating. */
-function applies({ kind, operation, subresource, old }: AdmissionAttributes): boolean {
+function isSubjectToLimits({ kind, operation, subresource, old }: AdmissionAttributes): boolean {
   if (kind.group !== "" || old?.metadata.deletionTimestamp) return false;
   if (kind.resource === "persistentvolumeclaims") return subresource === "";
   if (kind.resource !== "pods") return false;

@@ -18,7 +18,7 @@ import type { ResourceHook } from "./types.js";
 const GROUP = "authorization.k8s.io";
 
 /** Implements the three SubjectAccessReview kinds, which differ only in whose access is checked. */
-const review = (
+const createAccessReviewHook = (
   userOf: (spec: v1.SubjectAccessReviewSpec, requester: UserInfo) => UserInfo,
 ): ResourceHook<v1.SubjectAccessReview> => ({
   review(object, target, ctx, services) {
@@ -131,8 +131,8 @@ const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
 };
 
 export const authorizationReviews: readonly (readonly [string, ResourceHook])[] = [
-  [`${GROUP}/subjectaccessreviews`, review(userFromSpec)],
-  [`${GROUP}/localsubjectaccessreviews`, review(userFromSpec)],
-  [`${GROUP}/selfsubjectaccessreviews`, review((_spec, requester) => requester)],
+  [`${GROUP}/subjectaccessreviews`, createAccessReviewHook(userFromSpec)],
+  [`${GROUP}/localsubjectaccessreviews`, createAccessReviewHook(userFromSpec)],
+  [`${GROUP}/selfsubjectaccessreviews`, createAccessReviewHook((_spec, requester) => requester)],
   [`${GROUP}/selfsubjectrulesreviews`, rulesReview],
 ];

@@ -32,23 +32,24 @@ export const notInRange = (ip: string, range: AddressRange): string =>
 /** Parses an IPv4 address into a number, or returns undefined if it is invalid. */
 export function addressNumber(text: string): number | undefined {
   const ip = parseIPSloppy(text);
-  return ip?.is4 ? numberOf(ip.bytes) : undefined;
+  return ip?.is4 ? ipv4BytesToNumber(ip.bytes) : undefined;
 }
 /** Converts the last four bytes of a 16-byte address, which hold the IPv4 address, to a number. */
-const numberOf = (bytes: readonly number[]): number => bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0);
+const ipv4BytesToNumber = (bytes: readonly number[]): number => bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0);
 
 /** Formats a numeric IPv4 address in dotted notation. */
-const addressText = (n: number): string => [24, 16, 8, 0].map((shift) => Math.floor(n / 2 ** shift) % 256).join(".");
+const formatAddress = (n: number): string => [24, 16, 8, 0].map((shift) => Math.floor(n / 2 ** shift) % 256).join(".");
 
 /** Returns the nth address of a network. Used for the built-in Services, which have fixed addresses. */
 export const serviceAddress = (cidr: string, n: number): string =>
-  addressText(numberOf(parseCIDRSloppy(cidr)?.network ?? []) + n);
+  formatAddress(ipv4BytesToNumber(parseCIDRSloppy(cidr)?.network ?? []) + n);
 
 /**
  * Returns how many addresses at the start of a range are reserved for explicitly requested IPs. That is 1/16 of the
  * range, clamped to 16–256, or none for a range of up to 16 addresses. Source: calculateRangeOffset.
  */
-const staticBand = (size: number): number => (size <= 16 ? 0 : Math.min(256, Math.max(16, Math.floor(size / 16))));
+const reservedBandSize = (size: number): number =>
+  size <= 16 ? 0 : Math.min(256, Math.max(16, Math.floor(size / 16)));
 
 /**
  * A ServiceCIDR provides addresses unless its Ready condition is false, or it is being deleted. Source: isReady,
@@ -70,14 +71,14 @@ export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRang
       const isIPv4 = cidr?.bits === 32;
       if (!isIPv4) continue;
       const ready = isReady(object) || (result.get(text)?.ready ?? false);
-      const network = numberOf(cidr.network);
+      const network = ipv4BytesToNumber(cidr.network);
       const size = 2 ** (32 - cidr.prefix);
       result.set(text, {
         cidr: cidrText(cidr),
         ready,
         first: network + 1,
         last: network + size - 2,
-        dynamic: network + 1 + staticBand(size),
+        dynamic: network + 1 + reservedBandSize(size),
       });
     }
   }
@@ -101,7 +102,7 @@ function pickFreeAddressInRange(
   for (const { base, size } of [dynamicBand, reservedBand]) {
     const start = Math.floor(random() * size);
     for (let i = 0; i < size; i++) {
-      const text = addressText(base + ((start + i) % size));
+      const text = formatAddress(base + ((start + i) % size));
       if (!isAllocated(text)) return text;
     }
   }

@@ -36,7 +36,7 @@ export async function waitInForeground(
   shell: Shell,
   children: readonly Child[],
   gate: TerminalGate,
-  text: string,
+  commandText: string,
 ): Promise<number> {
   const { terminal } = gate.descriptor;
   const previousStopHandler = terminal.stop;
@@ -53,7 +53,8 @@ export async function waitInForeground(
 
     // The user pressed ^Z. The job is already listed if it was resumed with `fg`.
     gate.setState("stopped");
-    const job = shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, text, gate);
+    const job =
+      shell.jobs.list().find((candidate) => candidate.gate === gate) ?? shell.jobs.add(children, commandText, gate);
     const currentJobMarker = "+";
     await shell.print(`\n${formatJobLine(shell, job, describeJobState(job), currentJobMarker)}`);
     return STOPPED_STATUS;

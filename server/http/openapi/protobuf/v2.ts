@@ -12,7 +12,7 @@ const schema = messageType("Schema");
  * Defines the message for a query parameter or a path parameter. The two messages have the same fields, but the field
  * numbers after `name` differ by `shift`.
  */
-const nonBody = (shift: number): MessageType => ({
+const nonBodyParameterMessage = (shift: number): MessageType => ({
   fields: {
     required: [1, "bool"],
     in: [2, "string"],
@@ -93,8 +93,8 @@ export const V2_MESSAGES: Messages = {
     },
     extensions: 6,
   },
-  QueryParameter: nonBody(1),
-  PathParameter: nonBody(0),
+  QueryParameter: nonBodyParameterMessage(1),
+  PathParameter: nonBodyParameterMessage(0),
   ParameterDefinitions: { fields: {}, rest: [1, parameter] },
   Definitions: { fields: {}, rest: [1, schema] },
   Properties: { fields: {}, rest: [1, schema] },

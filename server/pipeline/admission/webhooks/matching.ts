@@ -45,7 +45,8 @@ export interface WebhookRequest {
   readonly subject: AdmissionSubject;
 }
 
-const isNamespaces = ({ kind }: AdmissionAttributes): boolean => kind.resource === "namespaces" && kind.group === "";
+const isNamespaceRequest = ({ kind }: AdmissionAttributes): boolean =>
+  kind.resource === "namespaces" && kind.group === "";
 
 /** Prepares a request for webhook matching, or returns undefined if its resource is exempt. */
 export function toNonExemptRequest(attributes: AdmissionAttributes, { features }: Release): WebhookRequest | undefined {
@@ -59,7 +60,7 @@ export function toWebhookRequest(attributes: AdmissionAttributes): WebhookReques
   const { group, version, resource } = kind;
   // A create request has the name in its object. With generateName, the name is still empty at this point.
   const name = operation === "CREATE" && subresource === "" ? (object?.metadata.name ?? "") : attributes.name;
-  const namespace = isNamespaces(attributes) ? name : attributes.namespace;
+  const namespace = isNamespaceRequest(attributes) ? name : attributes.namespace;
   return { attributes, name, subject: { operation, group, version, resource, subresource, namespace } };
 }
 
@@ -129,10 +130,12 @@ function matchesNamespaceSelector(
     (selector) => {
       if (resource === "namespaces" && subresource === "" && operation !== "DELETE")
         return selector.matches(object?.metadata.labels ?? {});
-      const found =
-        isNamespaces(attributes) && attributes.old ? attributes.old : lookupObject(services, NAMESPACES, namespace);
-      return found
-        ? selector.matches(found.metadata.labels ?? {})
+      const namespaceObject =
+        isNamespaceRequest(attributes) && attributes.old
+          ? attributes.old
+          : lookupObject(services, NAMESPACES, namespace);
+      return namespaceObject
+        ? selector.matches(namespaceObject.metadata.labels ?? {})
         : notFound({ group: "", resource: "namespaces" }, namespace);
     },
   );

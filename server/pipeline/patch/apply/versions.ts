@@ -72,7 +72,12 @@ const removeFields = ({ type, object }: VersionedObject, removed: FieldSet): Ver
 });
 
 /** Restores the fields that the managers of one version own. Source: addBackOwnedItemsForVersion. */
-function addBack(state: PruneState, apiVersion: string, owned: FieldSet, convertTo: VersionConverter): PruneState {
+function addBackForVersion(
+  state: PruneState,
+  apiVersion: string,
+  owned: FieldSet,
+  convertTo: VersionConverter,
+): PruneState {
   const merged = convertTo(state.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
   if (!merged) return state;
   const pruned = convertTo(state.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
@@ -95,9 +100,11 @@ function addBackOwnedFields(
 
   // Start with the last applied version, because converting to other versions may need the fields restored there.
   const ownedInLastVersion = ownedByVersion.get(lastAppliedVersion);
-  let state = ownedInLastVersion ? addBack(initial, lastAppliedVersion, ownedInLastVersion, convertTo) : initial;
+  let state = ownedInLastVersion
+    ? addBackForVersion(initial, lastAppliedVersion, ownedInLastVersion, convertTo)
+    : initial;
   for (const [apiVersion, owned] of ownedByVersion) {
-    if (apiVersion !== lastAppliedVersion) state = addBack(state, apiVersion, owned, convertTo);
+    if (apiVersion !== lastAppliedVersion) state = addBackForVersion(state, apiVersion, owned, convertTo);
   }
   return state.pruned;
 }
@@ -109,26 +116,26 @@ function addBackOwnedFields(
 export function pruneAcrossVersions(
   merged: ApiObject,
   managed: ManagedFields,
-  last: Manager,
+  lastApplied: Manager,
   apiVersion: string,
   convertTo: VersionConverter,
 ): ApiObject {
-  if (isEmpty(last.set)) return merged;
+  if (isEmpty(lastApplied.set)) return merged;
   const mergedInLastVersion = convertTo(
     merged,
-    last.apiVersion,
+    lastApplied.apiVersion,
     "failed to convert merged object to last applied version",
   );
   if (!mergedInLastVersion) return merged;
 
   // Remove everything that the manager applied last time, then restore what is still owned.
-  const applied = ensureNamedFields(last.set, mergedInLastVersion.type);
+  const applied = ensureNamedFields(lastApplied.set, mergedInLastVersion.type);
   const initial = { merged: mergedInLastVersion, pruned: removeFields(mergedInLastVersion, applied) };
   const pruned = withErrorContext("failed add back owned items", () =>
-    addBackOwnedFields(initial, managed, last.apiVersion, convertTo),
+    addBackOwnedFields(initial, managed, lastApplied.apiVersion, convertTo),
   );
   const restored = withErrorContext("failed add back dangling items", () =>
-    convertTo(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),
+    convertTo(pruned.object, lastApplied.apiVersion, "failed to convert pruned object to last applied version"),
   );
 
   let result = mergedInLastVersion;
