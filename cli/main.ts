@@ -28,7 +28,8 @@ async function main(): Promise<void> {
     printCrash(error);
     process.exit(1);
   });
-  // the two programs that envtest starts take Go's flags, which Commander cannot parse
+
+  // envtest starts `kube-apiserver` and `etcd` with Go-style flags, which Commander cannot parse.
   const [, , name, ...args] = process.argv;
   if (name === "kube-apiserver")
     return (await import("../testing/envtest/apiserver.js")).runApiServer(args, { print, printError: printStderr });
@@ -36,11 +37,16 @@ async function main(): Promise<void> {
     const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(args, printStderr);
     return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);
   }
+
   exitOnBrokenPipe();
-  // Handle completion before Commander, which would reject the incomplete command line. The last argument is still
-  // being typed, so it does not count as the command's name.
-  if (name === "__complete")
-    return (await import("./completion/index.js")).printCandidates(await createProgram(args.slice(0, -1)[0]), args);
+  // Handle completion before Commander, which would reject the incomplete command line.
+  if (name === "__complete") {
+    const { printCandidates } = await import("./completion/index.js");
+    // The last argument is still being typed, so it does not count as the command's name.
+    const [commandName] = args.slice(0, -1);
+    return printCandidates(await createProgram(commandName), args);
+  }
+
   try {
     const program = await loadProgram();
     await program.parseAsync();
@@ -50,7 +56,7 @@ async function main(): Promise<void> {
       printError(error);
       process.exitCode = error instanceof UserError ? error.code : 1;
     }
-    // a failed start may have left sockets or timers open
+    // Exit explicitly, because a failed start may have left sockets or timers that keep the process alive.
     process.exit();
   }
 }

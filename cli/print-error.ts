@@ -12,7 +12,7 @@ export function errorLines(error: unknown): string[] {
   return [`mockube: ${first}`, ...laterLines];
 }
 
-/** Prints an error of the command line parser. A suggestion gets a line of its own. */
+/** Prints an error from the command line parser. A trailing "(Did you mean …?)" is printed on a separate line. */
 export function printUsageError(text: string): void {
   const [, message = "", hint] = /^(.*?)(?:\n(\(Did you mean [^\n]*\?\)))?\n?$/s.exec(text) ?? [];
   printStderr(message, ...(hint ? [hint] : []));

@@ -38,10 +38,11 @@ export const printStderr = (...lines: readonly string[]): void => write(process.
 export const warn = (...lines: readonly string[]): void => printStderr(...lines.map((line) => `mockube: ${line}`));
 
 /** Overwrites the progress line if the output is a terminal. An empty text clears it. */
-export const progress = (text = ""): void =>
-  void (
-    process.stderr.isTTY && process.stderr.write(`\r\x1b[K${sanitizeLine(text).slice(0, process.stderr.columns - 1)}`)
-  );
+export function progress(text = ""): void {
+  if (!process.stderr.isTTY) return;
+  const clearLine = "\r\x1b[K";
+  process.stderr.write(clearLine + sanitizeLine(text).slice(0, process.stderr.columns - 1));
+}
 
 /** Splits multi-line text for `print`, which would otherwise escape the newlines. */
 export const linesOf = (text: string): readonly string[] => text.split("\n");

@@ -11,7 +11,8 @@ type RunFlags = TargetFlags & WorkloadRunOptions;
 function parsePortMapping(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
   const [, podPort, hostPort = podPort] = /^([1-9]\d*)(?:=([1-9]\d*))?$/.exec(text) ?? [];
   if (podPort === undefined) throw new InvalidArgumentError("expected PORT or POD_PORT=PROCESS_PORT.");
-  return new Map([...before, [integerParser(65535)(podPort), integerParser(65535)(hostPort)]]);
+  const parsePort = integerParser(65535);
+  return new Map(before).set(parsePort(podPort), parsePort(hostPort));
 }
 
 export function runCommand(): Command {
@@ -54,7 +55,7 @@ Examples:
 `,
     )
     .action(async (workload: string, argv: string[], flags: RunFlags, self: Command) => {
-      // without --, the program's options would be parsed as ours
+      // Require `--`, because Commander would otherwise parse the program's options as options of `mockube run`.
       if (!process.argv.includes("--"))
         throw new UserError(`put the command after --: mockube run ${workload} -- COMMAND`);
       const { runWorkload } = await import("../testing/run/run.js");

@@ -72,5 +72,8 @@ async function listSnapshots(flags: ListFlags, self: Command): Promise<void> {
   if (flags.json) return printJson(JSON.stringify(snapshots));
   if (snapshots.length === 0) printStderr("there are no snapshots");
   const width = Math.max(...snapshots.map(({ name }) => name.length));
-  for (const { name, created } of snapshots) print(`${name.padEnd(width)}  ${created.slice(0, 19)}Z`);
+  for (const { name, created } of snapshots) {
+    const wholeSeconds = created.slice(0, "YYYY-MM-DDThh:mm:ss".length);
+    print(`${name.padEnd(width)}  ${wholeSeconds}Z`);
+  }
 }

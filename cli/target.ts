@@ -45,10 +45,19 @@ function defaultKubeconfigIfMockube(): string[] {
       /^current-context: *"?(?:[^\s"]+@)?mockube(?:-([a-z\d.-]+))?"?\s*$/m.exec(decodeText(readFileSync(file))) ?? [];
     // Also try the suffix without a trailing number, which mockube appends if the context name is already taken.
     const isNamedCluster = [suffix, suffix.replace(/-\d+$/, "")].some((name) => existsSync(namedClusterFolder(name)));
-    return match && (/^\d*$/.test(suffix) || isNamedCluster) ? [file] : [];
+    const isUnnamedCluster = /^\d*$/.test(suffix);
+    return match && (isUnnamedCluster || isNamedCluster) ? [file] : [];
   } catch {
     return [];
   }
+}
+
+/** Returns the file from `--kubeconfig`, or else kubectl's files. An empty list means to use the state folder. */
+function candidateKubeconfigs(command: Command, kubeconfig: string | undefined): string[] {
+  if (kubeconfig !== undefined) return [kubeconfig];
+  if (command.getOptionValueSource("state") === "cli") return [];
+  const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
+  return envFiles.length > 0 ? envFiles : defaultKubeconfigIfMockube();
 }
 
 /**
@@ -59,18 +68,16 @@ export function resolveKubeconfig(
   command: Command,
   { kubeconfig, state = DEFAULT_STATE }: TargetFlags,
 ): readonly string[] {
-  const candidates = kubeconfig === undefined ? [] : [kubeconfig];
-  if (candidates.length === 0 && command.getOptionValueSource("state") !== "cli") {
-    const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
-    candidates.push(...(envFiles.length > 0 ? envFiles : defaultKubeconfigIfMockube()));
-  }
-  const files = (candidates.length > 0 ? candidates : [path.join(state, "kubeconfig")]).map((file) =>
-    path.resolve(file),
-  );
+  const candidates = candidateKubeconfigs(command, kubeconfig);
+  const usesStateFolder = candidates.length === 0;
+  const paths = usesStateFolder ? [path.join(state, "kubeconfig")] : candidates;
+  const files = paths.map((file) => path.resolve(file));
   if (files.some((file) => existsSync(file))) return files;
-  const name = candidates.length > 0 ? undefined : clusterNameOf(state);
+
+  const name = usesStateFolder ? clusterNameOf(state) : undefined;
   if (name) throw new UserError(`there is no cluster named ${name}: see \`mockube list\``);
+  const location = usesStateFolder ? `in ${path.dirname(files[0])}` : `at ${files.join(" or ")}`;
   throw new UserError(
-    `no kubeconfig ${candidates.length > 0 ? `at ${files.join(" or ")}` : `in ${path.dirname(files[0])}`}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
+    `no kubeconfig ${location}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
   );
 }

@@ -47,18 +47,17 @@ async function why(args: readonly string[], flags: WhyFlags, command: Command): 
   // JSON output defaults to English, so that scripts get the same messages on every machine.
   const language =
     flags.output === "json" && command.getOptionValueSource("language") === "default" ? "en" : flags.language;
+
   const explanations: Explanation[] = [];
   for (const object of objects) {
     const query = new URLSearchParams({ object, namespace, language });
     explanations.push((await requireSuccess(api.ask("GET", `/mockube/why?${query}`))) as Explanation);
   }
-  if (flags.output === "text") print(...explanations.flatMap((explanation) => linesOf(explanation.text)));
-  else
-    printJson(
-      JSON.stringify(
-        explanations.length === 1 ? explanations[0] : { apiVersion: "v1", kind: "List", items: explanations },
-        null,
-        2,
-      ),
-    );
+
+  if (flags.output === "text") {
+    print(...explanations.flatMap((explanation) => linesOf(explanation.text)));
+    return;
+  }
+  const result = explanations.length === 1 ? explanations[0] : { apiVersion: "v1", kind: "List", items: explanations };
+  printJson(JSON.stringify(result, null, 2));
 }

@@ -40,6 +40,7 @@ export class CorefileServer {
     const newBlocks = new Blocks(built);
     const oldPlugins = this.#plugins;
     const plugins = built.flatMap((block) => block.plugins).filter((plugin) => !(this.isSecondary && plugin.exclusive));
+
     // Stop the old plugins that hold a port first, so that the new plugins can open the same ports.
     const portHolders = oldPlugins.filter((plugin) => plugin.exclusive);
     await stopAll(portHolders);
@@ -49,6 +50,7 @@ export class CorefileServer {
       await startAll(portHolders);
       throw error;
     }
+
     this.#blocks = newBlocks;
     this.#plugins = plugins;
     if (!this.isSecondary) this.#publishPluginMetrics(built);
@@ -65,11 +67,12 @@ export class CorefileServer {
       for (const zone of zones) {
         for (const plugin of handlers) {
           const labels = { name: plugin.name, server, view: "", zone: `${zone}.` };
-          metrics.gauge(
+          const gauge = metrics.gauge(
             name,
             "A metric that indicates whether a plugin is enabled on per server and zone basis.",
             labels,
-          ).value = 1;
+          );
+          gauge.value = 1;
         }
       }
     }

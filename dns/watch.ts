@@ -54,6 +54,7 @@ export function watchCluster(zone: ClusterZone, informers: Informers): ZoneFeed 
 
 /** The Corefile of the `coredns` ConfigMap in kube-system. */
 interface CorefileMap {
+  /** The Corefile at the time when the watch started. */
   readonly text: string | undefined;
   stop(): void;
 }
@@ -69,6 +70,7 @@ export function watchCorefile(informers: Informers, onChange: (text: string) => 
     text = latest;
     if (isInitialized) onChange(latest);
   };
+  // `handle` reports the existing ConfigMaps before it returns. That initial Corefile is not a change.
   const stop = informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap }, [COREFILE.key]);
   isInitialized = true;
   return { text, stop };

@@ -9,5 +9,5 @@ import { instantiate } from "./instantiate.js";
 // @ts-expect-error the build resolves this import to dist/bundle/mockube.cjs
 import factory from "./mockube.cjs";
 
-// a bundler that writes CommonJS leaves `import.meta` empty
+// Fall back to `__filename`, because a bundler that outputs CommonJS leaves `import.meta` empty.
 export const load = (): Bundle => instantiate(factory, import.meta.url ?? pathToFileURL(__filename).href);

@@ -24,7 +24,9 @@ let bundle: Bundle | undefined;
 function loadFactory(): BundleFactory {
   // Under Jest, use `require` instead. Jest runs tests in a separate context with its own globals, and only its
   // `require` loads code into that context.
-  if (runInThisContext("Object") !== Object) return createRequire(BUNDLE_FILE)(BUNDLE_FILE);
+  const isInSeparateContext = runInThisContext("Object") !== Object;
+  if (isInSeparateContext) return createRequire(BUNDLE_FILE)(BUNDLE_FILE);
+
   script = new Script(readFileSync(BUNDLE_FILE).toString(), {
     filename: NAME_IN_STACKS,
     cachedData: existsSync(CACHE_FILE) ? readFileSync(CACHE_FILE) : undefined,

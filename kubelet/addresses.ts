@@ -18,14 +18,17 @@ export interface Addresses {
 export function isInCIDR(network: string, address: string): boolean {
   const range = parseCIDRSloppy(network);
   const ip = parseIPSloppy(address);
-  return range !== undefined && ip !== undefined && ip.is4 === (range.bits === 32) && cidrContains(range, ip);
+  if (range === undefined || ip === undefined) return false;
+  const isIPv4Range = range.bits === 32;
+  return ip.is4 === isIPv4Range && cidrContains(range, ip);
 }
 
 const BY_ADDRESS = "addresses/address";
 
 /**
- * Returns the node's own InternalIP. A node in a remote cluster has two: first the address at which that cluster's API
- * server reaches the kubelet, and then its own (node/status.ts).
+ * Returns the node's own InternalIP, preferring IPv4. A node that has joined a remote cluster lists two such addresses
+ * (see node/status.ts). The first is where that cluster's API server reaches the kubelet, and the last is the node's
+ * own.
  */
 export function internalAddress(node: Pick<Node, "status"> | undefined): string | undefined {
   const addresses = (node?.status?.addresses ?? []).flatMap(({ type, address }) =>
@@ -33,6 +36,18 @@ export function internalAddress(node: Pick<Node, "status"> | undefined): string 
   );
   return addresses.findLast((address) => !address.includes(":")) ?? addresses[0];
 }
+
+/** Returns the IP addresses that belong to a pod. A `hostNetwork` pod or a finished pod has none. */
+function ownedPodIPs(pod: Pod): string[] {
+  if (pod.spec.hostNetwork || isPodTerminal(pod)) return [];
+  const { status } = pod;
+  if (status?.podIPs) return status.podIPs.flatMap(({ ip }) => ip ?? []);
+  return status?.podIP ? [status.podIP] : [];
+}
+
+/** Returns a node's InternalIP and ExternalIP addresses. */
+const nodeIPs = ({ status }: Node): string[] =>
+  status?.addresses?.flatMap(({ type, address }) => (/IP$/.test(type) ? [address] : [])) ?? [];
 
 /**
  * Indexes pods and nodes by IP address. `findStartingPod` is the fallback for pods whose IP is allocated but not yet in
@@ -44,21 +59,16 @@ export function createAddresses(
 ): Addresses {
   const pods = informers.informer<Pod>(PODS);
   const nodes = informers.informer<Node>(NODES);
-  pods.addIndex(BY_ADDRESS, (pod) =>
-    pod.spec.hostNetwork || isPodTerminal(pod)
-      ? []
-      : (pod.status?.podIPs?.flatMap(({ ip }) => ip ?? []) ?? (pod.status?.podIP ? [pod.status.podIP] : [])),
-  );
-  nodes.addIndex(
-    BY_ADDRESS,
-    ({ status }) => status?.addresses?.flatMap(({ type, address }) => (/IP$/.test(type) ? [address] : [])) ?? [],
-  );
+  pods.addIndex(BY_ADDRESS, ownedPodIPs);
+  nodes.addIndex(BY_ADDRESS, nodeIPs);
+
   const node = (address: string): Node | undefined => nodes.byIndex(BY_ADDRESS, address)[0];
   const nodeNamed = (name: string | undefined): Node | undefined =>
     name === undefined ? undefined : nodes.get("", name);
   const pod = (address: string): Pod | undefined => {
     const [indexed] = pods.byIndex(BY_ADDRESS, address);
-    if (indexed || node(address)) return indexed;
+    if (indexed) return indexed;
+    if (node(address)) return undefined;
     const starting = findStartingPod(address);
     const found = starting && pods.get(starting.namespace, starting.name);
     return found?.spec.hostNetwork ? undefined : found;

@@ -44,8 +44,10 @@ export function isRefused(
   probe: Probe,
   listeningPorts: readonly number[] | undefined,
 ): boolean {
-  if (!listeningPorts || spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar))
-    return false;
+  if (!listeningPorts) return false;
+  // If the container shares its network, another program may be listening on the port.
+  const sharesNetwork = spec?.hostNetwork || spec?.containers?.length !== 1 || spec.initContainers?.some(isSidecar);
+  if (sharesNetwork) return false;
   const port = probe.grpc?.port ?? resolveProbePort(container, probe);
   return port !== undefined && !listeningPorts.includes(port);
 }
@@ -56,8 +58,8 @@ export function connectionRefusedMessage(container: ContainerSpec, probe: Probe,
     return `timeout: failed to connect service "${ip}:${probe.grpc.port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
   const address = `${ip}:${resolveProbePort(container, probe) ?? 0}`;
   const dial = `dial tcp ${address}: connect: connection refused`;
-  const { scheme = "HTTP", path = "/" } = probe.httpGet ?? {};
-  return probe.httpGet
-    ? `Get "${scheme.toLowerCase()}://${address}${path.startsWith("/") ? "" : "/"}${path}": ${dial}`
-    : dial;
+  if (!probe.httpGet) return dial;
+  const { scheme = "HTTP", path = "/" } = probe.httpGet;
+  const absolutePath = path.startsWith("/") ? path : `/${path}`;
+  return `Get "${scheme.toLowerCase()}://${address}${absolutePath}": ${dial}`;
 }

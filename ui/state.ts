@@ -13,6 +13,7 @@ export interface PodContainer {
   readonly ports: readonly string[];
 }
 
+/** The contents of the details pane for the selected object. */
 export interface Details {
   readonly key: string;
   /** The explanation from `mockube why`. */
@@ -30,12 +31,16 @@ export interface Details {
   readonly gone?: string;
 }
 
+/** A query from the page's DNS form, and its result. */
 export interface DnsLookup {
   readonly name: string;
+  /** The namespace from which the name was looked up. */
   readonly from: string;
   readonly type: string;
+  /** An explanation of the result. */
   readonly rule?: string;
   readonly answers: readonly string[];
+  /** Each full name that was queried, with its response code. */
   readonly tried: readonly { readonly name: string; readonly rcode: string }[];
 }
 
@@ -46,6 +51,7 @@ export interface PageState {
   readonly language: string;
   readonly texts: Texts;
   readonly history: ClusterHistory;
+  /** Whether the page is connected to the server. */
   readonly isLive: boolean;
   /** The moment that is shown; undefined means now. */
   readonly moment: number | undefined;
@@ -73,11 +79,17 @@ export const snapshotOf = ({ history, moment }: PageState): ClusterSnapshot =>
  * Returns the namespace to display next to an object's name. Returns undefined if a single namespace is selected, or if
  * the object is cluster-scoped or in `default`.
  */
-export const namespaceShown = (state: Pick<PageState, "namespace">, namespace: string): string | undefined =>
-  state.namespace === "" && namespace !== "default" ? namespace || undefined : undefined;
+export function namespaceShown(state: Pick<PageState, "namespace">, namespace: string): string | undefined {
+  const showsAllNamespaces = state.namespace === "";
+  if (!showsAllNamespaces || namespace === "" || namespace === "default") return undefined;
+  return namespace;
+}
 
 /** Returns a predicate for the visible namespaces. Cluster-scoped objects are always visible. */
 export const namespaceFilter =
   ({ namespace }: Pick<PageState, "namespace">) =>
-  (candidate: string): boolean =>
-    candidate === "" || (namespace === "" ? !candidate.startsWith("kube-") : candidate === namespace);
+  (candidate: string): boolean => {
+    if (candidate === "") return true;
+    const showsAllNamespaces = namespace === "";
+    return showsAllNamespaces ? !candidate.startsWith("kube-") : candidate === namespace;
+  };

@@ -16,6 +16,6 @@ export function saveChoice(area: StorageArea, name: string, value: unknown): voi
   try {
     globalThis[area].setItem(`mockube-${name}`, JSON.stringify(value));
   } catch {
-    // storage is blocked or full
+    // Storage is blocked or full, so the preference is not saved.
   }
 }

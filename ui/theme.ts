@@ -6,7 +6,7 @@ export function useTheme(): void {
     const chosen = localStorage.getItem(STORAGE_KEY);
     if (chosen) document.documentElement.dataset.theme = chosen;
   } catch {
-    // the browser does not allow storage
+    // The browser blocks storage, so keep the system's theme.
   }
 }
 
@@ -17,6 +17,6 @@ export function switchTheme(): void {
   try {
     localStorage.setItem(STORAGE_KEY, dataset.theme);
   } catch {
-    // without storage, the choice lasts until the page is loaded again
+    // The browser blocks storage, so the choice lasts only until the page is reloaded.
   }
 }

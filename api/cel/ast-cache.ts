@@ -14,7 +14,10 @@ export class AstCache {
   /** Caches a tree. Call it only for expressions that parsed without errors. */
   set(text: string, tree: Expr): void {
     if (text.length > MAX_EXPRESSION_LENGTH) return;
-    if (this.trees.size >= MAX_ENTRIES) this.trees.delete(this.trees.keys().next().value as string);
+    if (this.trees.size >= MAX_ENTRIES) {
+      const [oldestText] = this.trees.keys();
+      this.trees.delete(oldestText);
+    }
     this.trees.set(text, tree);
   }
 }

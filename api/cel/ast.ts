@@ -1,6 +1,6 @@
 /**
- * The syntax tree of an expression, with macros expanded. Source: cel-go common/ast. `offset` is the position that errors
- * about a node report.
+ * The syntax tree of an expression, with macros expanded. Each node's `offset` is the position in the source text that
+ * an error about the node reports. Source: cel-go common/ast.
  */
 
 export type LiteralType = "bool" | "bytes" | "double" | "int" | "null" | "string" | "uint";
@@ -18,7 +18,7 @@ export interface FieldEntry {
   readonly optional: boolean;
 }
 
-/** A node of the syntax tree. For a select of an escaped field name, `written` keeps the spelling from the source. */
+/** A node of the syntax tree. */
 export type Expr =
   | {
       readonly kind: "literal";
@@ -34,6 +34,7 @@ export type Expr =
       readonly field: string;
       /** Whether this is the presence test `has(a.b)`. */
       readonly testOnly: boolean;
+      /** The field's spelling in the source text, if the name is escaped there. */
       readonly written?: string;
     }
   | {

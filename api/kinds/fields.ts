@@ -47,11 +47,14 @@ function unescapeValue(text: string): string {
         throw new FieldSelectorError(`invalid field selector: invalid escape sequence: \\${char}`);
       result += char;
       escaped = false;
-    } else if (char === "\\") escaped = true;
-    // The message shows the character's code point, as upstream's does (it formats the character with %v).
-    else if (char === "," || char === "=")
+    } else if (char === "\\") {
+      escaped = true;
+    } else if (char === "," || char === "=") {
+      // The message shows the character's code point, as upstream's does (it formats the character with %v).
       throw new FieldSelectorError(`invalid field selector: unescaped character in value: ${char.codePointAt(0)}`);
-    else result += char;
+    } else {
+      result += char;
+    }
   }
   if (escaped) throw new FieldSelectorError("invalid field selector: invalid escape sequence: \\");
   return result;

@@ -6,29 +6,34 @@ export interface ApiGroup {
   readonly versions: readonly string[];
 }
 
+/** The stages of an API version, least stable first. */
+const STAGES = ["alpha", "beta", "stable"];
+
+/** Parses a version such as `v1` or `v2beta3`. Returns undefined for a name that does not have this form. */
+function parseKubeVersion(name: string): { stability: number; major: number; minor: number } | undefined {
+  const match = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(name);
+  if (!match) return undefined;
+  const [, major, stage = "stable", minor = "0"] = match;
+  return { stability: STAGES.indexOf(stage), major: Number(major), minor: Number(minor) };
+}
+
 /**
  * Orders API versions by Kubernetes priority, for example v2, v1, v1beta1, v1alpha1. Source: apimachinery pkg/version
  * CompareKubeAwareVersionStrings.
  */
 export function compareVersions(a: string, b: string): number {
-  const rank = (value: string): readonly [stability: number, major: number, minor: number] | undefined => {
-    const match = /^v(\d+)(?:(alpha|beta)(\d+))?$/.exec(value);
-    if (!match) return undefined;
-    const [, major, stage = "stable", minor = "0"] = match;
-    return [["alpha", "beta", "stable"].indexOf(stage), Number(major), Number(minor)];
-  };
-  const rankA = rank(a);
-  const rankB = rank(b);
+  const versionA = parseKubeVersion(a);
+  const versionB = parseKubeVersion(b);
+  if (versionA && versionB)
+    return (
+      versionB.stability - versionA.stability || versionB.major - versionA.major || versionB.minor - versionA.minor
+    );
+
   // Names that are not Kubernetes-style versions come last, in alphabetical order.
-  if (!rankA || !rankB) {
-    if (rankA) return -1;
-    if (rankB) return 1;
-    if (a < b) return -1;
-    return a > b ? 1 : 0;
-  }
-  const [stabilityA, majorA, minorA] = rankA;
-  const [stabilityB, majorB, minorB] = rankB;
-  return stabilityB - stabilityA || majorB - majorA || minorB - minorA;
+  if (versionA) return -1;
+  if (versionB) return 1;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
 /**

@@ -20,10 +20,12 @@ export const addLifecycleFlags = (command: Command): Command =>
     .option("--config <file>", "config file of the cluster, for its name or state folder")
     .hook("preAction", selectFromConfig);
 
+/** Selects the cluster that the `--config` file describes, unless another flag has already selected one. */
 async function selectFromConfig(command: Command): Promise<void> {
   const flags = command.opts<{ config?: string; kubeconfig?: string }>();
-  if (flags.config === undefined || flags.kubeconfig !== undefined || command.getOptionValueSource("state") === "cli")
-    return;
+  const isSelectedByFlag = flags.kubeconfig !== undefined || command.getOptionValueSource("state") === "cli";
+  if (flags.config === undefined || isSelectedByFlag) return;
+
   const { readConfigFile } = await import("../../cluster/options/config-file/read.js");
   const { name, state, memory, kubeconfig } = await readConfigFile(flags.config);
   if (memory) {

@@ -24,19 +24,20 @@ export function listCommand(): Command {
 
 async function findAllClusters(): Promise<ClusterStatus[]> {
   const registered = pruneRegistry();
-  const folders = [
+  const candidates = [
     ...listFolder(namedClustersFolder()),
     path.resolve(DEFAULT_STATE),
     mockubeHome(),
     ...registered.flatMap(({ state }) => state ?? []).sort(),
-  ]
-    .filter(hasCluster)
-    .filter((folder, i, all) => all.findIndex((other) => isSameFolder(folder, other)) === i);
-  const inMemory = registered.map(async ({ kubeconfig, pid }) =>
-    kubeconfig === undefined
-      ? []
-      : (await findInMemory(kubeconfig, (owner) => owner === pid)).map(({ status }) => status),
-  );
+  ].filter(hasCluster);
+  // Different paths can lead to the same folder. Keep the first of each.
+  const folders = candidates.filter((folder, i) => candidates.findIndex((other) => isSameFolder(folder, other)) === i);
+
+  const inMemory = registered.map(async ({ kubeconfig, pid }) => {
+    if (kubeconfig === undefined) return [];
+    const clusters = await findInMemory(kubeconfig, (owner) => owner === pid);
+    return clusters.map(({ status }) => status);
+  });
   return (await Promise.all([...folders.map(inspectFolder), ...inMemory])).flat();
 }
 

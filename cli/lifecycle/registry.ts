@@ -47,31 +47,33 @@ export function registerCluster({ state, kubeconfig, pid }: ClusterLocation): vo
     // Do nothing if the home folder belongs to another user, as under sudo. New folders would belong to root, and the
     // user could not create clusters in them.
     const { uid } = statSync(homedir());
-    if (uid !== (process.getuid?.() ?? uid)) return;
+    const isOtherUsersHome = process.getuid !== undefined && process.getuid() !== uid;
+    if (isOtherUsersHome) return;
+
     for (const folder of [mockubeHome(), namedClustersFolder(), registryFolder()])
       ignoringErrors(() => mkdirSync(folder));
     writeFileSync(entryFile({ state, pid }), JSON.stringify(state === undefined ? { kubeconfig, pid } : { state }));
   });
 }
 
+/** Reads a registry entry. If its cluster no longer exists, removes the entry and returns undefined. */
+function readOrRemoveEntry(file: string): ClusterLocation | undefined {
+  const location: ClusterLocation = JSON.parse(readFileSync(file, "utf8"));
+  if (hasCluster(location.state) || isProcessRunning(location.pid)) return location;
+  rmSync(file);
+  return undefined;
+}
+
 /** Forgets the clusters that no longer exist, and returns the others. */
 export const pruneRegistry = (): ClusterLocation[] =>
-  listFolder(registryFolder()).flatMap(
-    (file) =>
-      ignoringErrors(() => {
-        const location: ClusterLocation = JSON.parse(readFileSync(file, "utf8"));
-        if (hasCluster(location.state) || isProcessRunning(location.pid)) return location;
-        rmSync(file);
-        return undefined;
-      }) ?? [],
-  );
+  listFolder(registryFolder()).flatMap((file) => ignoringErrors(() => readOrRemoveEntry(file)) ?? []);
 
 /** Removes a cluster's registry entry, and then the registry's folders if they are empty. */
 export function unregisterCluster(location: ClusterLocation): void {
   ignoringErrors(() => {
     rmSync(entryFile(location));
     for (const folder of [registryFolder(), namedClustersFolder(), mockubeHome()]) {
-      // on Windows, `rmdir` would remove a user's symlink
+      // Skip a symlink that the user has created, because on Windows `rmdir` would remove it.
       if (lstatSync(folder).isDirectory()) rmdirSync(folder);
     }
   });

@@ -6,7 +6,10 @@ const POLL_MS = 50;
 
 /** Polls until `isDone` returns true. Returns false on timeout. */
 export async function waitUntil(isDone: () => Promise<boolean>, timeoutMs: number): Promise<boolean> {
-  for (const deadline = performance.now() + timeoutMs; !(await isDone()); await sleep(POLL_MS))
+  const deadline = performance.now() + timeoutMs;
+  while (!(await isDone())) {
     if (performance.now() > deadline) return false;
+    await sleep(POLL_MS);
+  }
   return true;
 }

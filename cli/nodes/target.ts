@@ -25,7 +25,9 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
   else files = [path.join(homedir(), ".kube/config")];
   if (!files.some((file) => existsSync(file)))
     throw new UserError(`no kubeconfig at ${files.join(" or ")}: specify one with --kubeconfig`);
-  const api = await connect(files, false, context);
+
+  const isInProcess = false;
+  const api = await connect(files, isInProcess, context);
   // Kubernetes clusters have no ID. By convention, the UID of the kube-system namespace is used instead.
   const { metadata } = await requireSuccess(api.ask("GET", "/api/v1/namespaces/kube-system"));
   const { items } = await requireSuccess(api.ask("GET", NODES));

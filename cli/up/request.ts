@@ -1,4 +1,4 @@
-/** Reads the inputs of `planUp`. */
+/** Collects the inputs of `mockube up`: the command line, the config file, and the options of the previous start. */
 import { existsSync } from "node:fs";
 import path from "node:path";
 import type { Command } from "commander";
@@ -24,6 +24,7 @@ export async function readUpRequest(command: Command, launcher: Launcher | undef
   const flags = overrideFlags(config ?? {}, commandLine);
   const state = flags.name === undefined ? (flags.state ?? DEFAULT_STATE) : namedClusterFolder(flags.name);
   if (flags.memory) return { commandLine, config, state, exists: false };
+
   const name = clusterNameOf(state);
   const exists = hasCluster(state);
   const file = path.join(state, UP_OPTIONS_FILE);

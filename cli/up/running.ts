@@ -21,6 +21,8 @@ import { downCommandLine } from "./summary.js";
 export async function reportIfRunning({ flags, changed }: UpPlan, wasLocked = false): Promise<StartReport | undefined> {
   const status = flags.memory ? await reuseInMemory(flags) : await reuseInFolder(flags, wasLocked);
   if (!status) return undefined;
+
+  // Warn about the requested options that the running cluster does not have.
   const { kubernetesVersion, featureGates } = flags;
   const hasOtherVersion = kubernetesVersion !== undefined && kubernetesVersion !== status.kubernetesVersion;
   const hasOtherGates =
@@ -48,15 +50,20 @@ async function reuseInMemory({ kubeconfig }: UpFlags): Promise<ClusterStatus | u
 async function reuseInFolder(flags: UpFlags, wasLocked: boolean): Promise<ClusterStatus | undefined> {
   const state = path.resolve(flags.state);
   let { status } = await findInFolder(state);
-  const isSettled = (): boolean =>
-    status.status === "running" ||
-    (["stopped", "absent"].includes(status.status) && !(wasLocked && isFolderInUse(state)));
+  // Whether the cluster is neither starting nor stopping.
+  const isSettled = (): boolean => {
+    if (status.status === "running") return true;
+    if (status.status !== "stopped" && status.status !== "absent") return false;
+    const isStillLocked = wasLocked && isFolderInUse(state);
+    return !isStillLocked;
+  };
   await waitUntil(async () => {
     if (!isSettled()) ({ status } = await findInFolder(state));
     return isSettled();
   }, LIFECYCLE_TIMEOUT_MS);
   if (status.status !== "running") return undefined;
   if (!flags.kubeconfig) return status;
+
   // Update the kubeconfig as a fresh start would, so that subsequent tests do not run against a different cluster.
   const kubeconfig = path.resolve(flags.kubeconfig);
   await rememberKubeconfigs(state, [kubeconfig]);

@@ -13,14 +13,16 @@ import type { Subject } from "./workloads.js";
 export interface CheckContext {
   readonly kinds: KindCatalogue;
   readonly informers: Informers;
+  /** The controllers' records of what each object is waiting for. */
   readonly journal: DecisionJournal;
   readonly skipHistory: SkipHistory;
   now(): number;
+  /** Lists the commands of a container that mockube skipped instead of running. */
   skipped(podUid: string, container: string): readonly Skip[];
 }
 
 /** Inspects one object and returns its findings, without side effects. */
 export type Rule<T = ConventionalObject> = KindHook<
-  [context: CheckContext, subject: Subject<T>, tell: PhraseTranslator],
+  [context: CheckContext, subject: Subject<T>, translate: PhraseTranslator],
   RawFinding[]
 >;

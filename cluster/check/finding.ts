@@ -28,8 +28,9 @@ export const NOT_RUN = "NotRun";
 export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
   readonly message: Phrase;
   readonly fix: Phrase;
-  /** True if the finding duplicates the reasons that `why` prints, apart from naming the field. */
+  /** Whether `mockube why` already prints this problem as a reason. The finding then adds only the field's name. */
   readonly repeatsReasons?: boolean;
+  /** The container whose log is included in the report. */
   readonly failedContainer?: { readonly pod: string; readonly container: string };
 }
 

@@ -42,10 +42,11 @@ async function readLogTail(
   const pod = failedContainer && informers.informer<Pod>(PODS).get(namespace, failedContainer.pod);
   if (!pod) return [];
   const { container } = failedContainer;
+  // If the container has restarted since the failure, read the log of its previous run.
   const previous = containerStatusesOf(pod).some(
     ({ name, state, lastState }) => name === container && state?.running && lastState?.terminated,
   );
-  // a container that never started has no log
+  // Ignore errors, because a container that never started has no log.
   const text = await logs(`pod/${failedContainer.pod}`, { namespace, container, previous, tail: LOG_LINES }).catch(
     () => "",
   );
@@ -61,15 +62,18 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   // Throw if the namespace does not exist. Otherwise, a misspelt namespace would have no findings, and pass the check.
   if (namespace) await client.resource(NAMESPACES).get("", namespace);
   await settle(plane, options);
+
   const subjects = listSubjects(informers, namespace);
   const rawFindings = await findFailingLivenessProbes(checkContext, client, namespace);
   for (const [i, subject] of subjects.entries()) {
     rawFindings.push(...inspect(checkContext, subject, inEnglish));
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
   }
-  for (const { metadata } of informers.informer(NAMESPACES).list())
+  for (const { metadata } of informers.informer(NAMESPACES).list()) {
     if (!namespace || metadata.name === namespace)
       rawFindings.push(...checkDeletedHooks(checkContext, metadata.name ?? ""));
+  }
+
   // Remove duplicates. For example, workloads that share a Secret can each report the same problem with it.
   const unique = new Map<string, Finding>();
   for (const raw of rawFindings) {

@@ -43,10 +43,11 @@ export const hasRules = ({ group, kind }: { readonly group: string; readonly kin
   KINDS.get(kind)?.resource.group === group;
 
 /** Runs the rules for the object's kind. An object that is being deleted is only checked for skipped commands. */
-export const inspect: Rule = (context, subject, translate) =>
-  (subject.object.metadata.deletionTimestamp ? [checkSkipped] : (KINDS.get(subject.ref.kind)?.rules ?? [])).flatMap(
-    (rule) => rule(context, subject, translate),
-  );
+export const inspect: Rule = (context, subject, translate) => {
+  const kindRules = KINDS.get(subject.ref.kind)?.rules ?? [];
+  const rules = subject.object.metadata.deletionTimestamp ? [checkSkipped] : kindRules;
+  return rules.flatMap((rule) => rule(context, subject, translate));
+};
 
 /**
  * Lists the objects to check in one namespace, or in all. Objects managed by a workload are checked through that

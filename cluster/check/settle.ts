@@ -21,7 +21,10 @@ export interface CheckOptions {
 
 const POLL_INTERVAL_MS = 200;
 const MANUAL_CLOCK_STEP_MS = 1000;
-/** The longest wait for the controllers to finish their queued work. A busy cluster is never idle. */
+/**
+ * The longest wait for the controllers to finish their queued work. The limit is needed because a busy cluster is never
+ * idle.
+ */
 const MAX_IDLE_WAIT_MS = 1000;
 
 async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckOptions): Promise<boolean> {
@@ -29,8 +32,10 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
   const subjects = listSubjects(informers, namespace);
   for (const subject of subjects) {
     const verdict = readinessOf(checkContext, subject);
-    if (verdict !== true && !verdict.never) return false;
+    const mayStillBecomeReady = verdict !== true && !verdict.never;
+    if (mayStillBecomeReady) return false;
   }
+
   const now = clock.now();
   const isYoung = (pod: Pod): boolean =>
     containerStatusesOf(pod).some(
@@ -56,6 +61,7 @@ export async function settle(plane: ControlPlane, options: CheckOptions): Promis
     assertRunning(plane);
     const started = performance.now();
     if (now() >= deadline || (await isSettled(plane, options))) return;
+
     // Pause ten times as long as the check took, so that polling a large cluster does not starve the controllers.
     const interval = manualTime ? MANUAL_CLOCK_STEP_MS : Math.max(POLL_INTERVAL_MS, 10 * (performance.now() - started));
     const step = Math.max(0, Math.min(interval, deadline - now()));

@@ -25,8 +25,8 @@ interface DeferredComponents {
 
 interface StartupGates {
   /**
-   * Delays a request until the controllers' state is available. If `uid` is given, the request needs the containers of
-   * that pod instead.
+   * Delays a request until the controllers' state is available. Pass a pod's `uid` if the request needs only that pod's
+   * containers.
    */
   waitForComponents(uid?: string): Promise<void>;
   /**
@@ -59,10 +59,9 @@ export function createStartupGates(
     await deferredStart?.acceptingWork();
     while (activity.busy && !hasSyncedPod(uid)) await sleep(POLL_INTERVAL_MS);
   };
-  return {
-    waitForQuiet,
-    waitForComponents: deferredStart
-      ? waitInLargeCluster
-      : () => (idle ??= ensureStarted().then(() => activity.idle())),
+  const waitInFork = (): Promise<void> => {
+    idle ??= ensureStarted().then(() => activity.idle());
+    return idle;
   };
+  return { waitForQuiet, waitForComponents: deferredStart ? waitInLargeCluster : waitInFork };
 }

@@ -5,7 +5,8 @@ import type { ControlPlane } from "../types.js";
 import { durationParameter } from "./parameters.js";
 
 /**
- * The route for `mockube check`. It uses POST because the report contains logs, and waiting advances a manual clock.
+ * The route for `mockube check`. It uses POST rather than GET for two reasons: the report exposes container logs, and
+ * waiting for the result advances a manual clock.
  */
 export const checkRoutes = (plane: ControlPlane, logs: LogsCall): ControlRoutes => ({
   "POST check": (query) =>

@@ -6,6 +6,15 @@ import type { ClusterFaults, FaultOptions } from "../faults/index.js";
 
 const BOOLEANS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
+/** Converts a parameter to the type of its option. A duration without a unit becomes a number. */
+function parseOptionValue(name: string, text: string): string | number | boolean {
+  const type = FAULT_OPTION_TYPES.get(name);
+  if (type === "boolean") return BOOLEANS[text] ?? text;
+  if (type === "number" && text.trim() !== "") return Number(text);
+  if (type === "duration" && /^\d+$/.test(text)) return Number(text);
+  return text;
+}
+
 /**
  * Parses fault options from a query such as `verb=update&error=409`, without validating them. A repeated parameter
  * becomes an array.
@@ -14,13 +23,7 @@ function parseFaultQuery(query: URLSearchParams): FaultOptions {
   const options: Record<string, unknown> = {};
   for (const name of new Set(query.keys())) {
     const texts = query.getAll(name);
-    const [text = ""] = texts;
-    const type = FAULT_OPTION_TYPES.get(name);
-    if (texts.length > 1) options[name] = texts;
-    else if (type === "number" || (type === "duration" && /^\d+$/.test(text)))
-      options[name] = text.trim() === "" ? text : Number(text);
-    else if (type === "boolean") options[name] = BOOLEANS[text] ?? text;
-    else options[name] = text;
+    options[name] = texts.length > 1 ? texts : parseOptionValue(name, texts[0]);
   }
   return options as unknown as FaultOptions;
 }

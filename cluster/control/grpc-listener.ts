@@ -18,10 +18,12 @@ export async function listenControlGrpc(
     (await import("./grpc/index.js")).createControlGrpcServer(plane, () => isServing() && !plane.halted);
   let grpcServer: ReturnType<typeof createServer> | undefined;
   const accept = async (socket: Socket): Promise<void> => {
+    // If this cluster is a fork, keep it from expiring while the connection is open.
     if (forkLease) socket.once("close", forkLease.hold());
     grpcServer ??= createServer();
     (await grpcServer).enter(socket);
   };
+
   const listen = (): Promise<ListeningPort> => listenTcp(config.host, port, accept);
   const listener = await (port === 0 ? config.ports.listenOnUnusedPort(listen) : listen());
   shutdown.add(() => listener.close());

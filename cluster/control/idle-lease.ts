@@ -17,15 +17,14 @@ export function createIdleLease(idleMs: number, onIdle: () => void): IdleLease {
   let holders = 0;
   let hasEnded = false;
   let timer: Timer | undefined;
+  const expire = (): void => {
+    hasEnded = true;
+    onIdle();
+  };
   const restartTimer = (): void => {
     systemClock.clearTimeout(timer);
-    timer =
-      hasEnded || holders > 0
-        ? undefined
-        : systemClock.setTimeout(() => {
-            hasEnded = true;
-            onIdle();
-          }, idleMs);
+    const isIdle = !hasEnded && holders === 0;
+    timer = isIdle ? systemClock.setTimeout(expire, idleMs) : undefined;
   };
   restartTimer();
   return {

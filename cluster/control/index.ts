@@ -26,16 +26,18 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
   const calls = createClusterMethods(plane);
   const tracked = trackCalls(clock, calls);
   const { apply, wait } = tracked;
+  // Only forks and large clusters start their components late, and only large clusters have `deferredStart`.
   const isFork = ensureStarted && !deferredStart;
-  // forks do not inherit the web UI or the lifecycle routes
+  // Forks do not inherit the web UI or the lifecycle routes.
   const { page, lifecycle }: ClusterOptions = isFork ? {} : config.options;
+  const mayOpenPorts = config.options.outside !== false;
   return {
     ...forkRoutes(plane),
     ...snapshotRoutes(createSnapshots(plane)),
     ...clockRoutes(plane),
     ...loadRoutes(apply),
     ...waitRoutes(wait),
-    ...objectRoutes(tracked, config.options.outside !== false),
+    ...objectRoutes(tracked, mayOpenPorts),
     ...whyRoutes(plane.why),
     ...checkRoutes(plane, calls.logs),
     ...faultRoutes(plane.faults),

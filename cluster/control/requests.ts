@@ -45,6 +45,7 @@ export const requestRoutes = (
       omitStages: ["RequestReceived"],
       rules: [{ level: "None", namespaces: ["kube-node-lease"] }, { level: includesBodies ? "Request" : "Metadata" }],
     };
+
     const lines = new Readable({
       read() {},
       destroy(error, done) {

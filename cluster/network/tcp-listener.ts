@@ -13,13 +13,13 @@ const KEEP_ALIVE_DELAY_MS = 60_000;
 
 /**
  * The listen backlog. Node's default of 511 is too small for thousands of simultaneous clients. The operating system
- * caps this value at its own limit, which is the value that Go uses.
+ * caps the backlog at its own limit. Go servers use that limit directly.
  */
 export const BACKLOG = 4096;
 
 /**
- * Listens on this port (0: any free port); `onConnection` gets the connections. Rejects with the system error if it
- * cannot listen.
+ * Listens on a TCP port, or on any free port if `port` is 0. Calls `onConnection` for each connection. Rejects with the
+ * system error if the port cannot be opened.
  */
 export function listenTcp(
   host: string,
@@ -27,13 +27,13 @@ export function listenTcp(
   onConnection: (socket: Socket) => unknown,
 ): Promise<ListeningPort> {
   const sockets = new Set<Socket>();
-  // the settings of Node's own HTTP servers, with keep-alive probes to detect peers that have vanished
+  // Use the same socket options as Node's HTTP servers, plus keep-alive probes to detect peers that have vanished.
   const server = createServer(
     { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS },
     (socket) => {
       sockets.add(socket);
       socket.on("close", () => sockets.delete(socket));
-      // a client may disconnect before a server has taken over the connection
+      // Handle errors at once, because a client may disconnect before a server has taken over the connection.
       socket.on("error", () => socket.destroy());
       onConnection(socket);
     },
@@ -61,8 +61,10 @@ export function pipeBothWays(socket: Socket, inner: Duplex): void {
   ] as const;
   for (const [source, destination] of directions) {
     source.on("error", () => destination.destroy());
-    // after a clean end, leave the destination open so that it can flush
-    source.on("close", () => source.readableEnded || destination.destroy());
+    source.on("close", () => {
+      // If the source ended cleanly, leave the destination open so that it can send its remaining data.
+      if (!source.readableEnded) destination.destroy();
+    });
     source.pipe(destination);
   }
 }

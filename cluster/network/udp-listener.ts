@@ -35,8 +35,12 @@ export function listenUdp(
     clearTimeout(clientFlow.timer);
     clientFlow.close();
   };
+
   const openFlow = (client: string, address: string, clientPort: number): ClientFlow => {
-    if (flows.size === MAX_FLOWS) closeFlow(flows.keys().next().value as string);
+    if (flows.size === MAX_FLOWS) {
+      const [leastRecentClient] = flows.keys();
+      closeFlow(leastRecentClient);
+    }
     const timer = setTimeout(() => closeFlow(client), IDLE_MS).unref();
     const flow = createFlow((message) => {
       // Drop the reply if this flow has expired or been evicted. The client may have a newer flow by now, which has a
@@ -47,6 +51,7 @@ export function listenUdp(
     });
     return { send: (message) => flow.send(message), close: () => flow.close(), timer };
   };
+
   socket.on("message", (message, { address, port: clientPort }) => {
     const client = `${address} ${clientPort}`;
     const clientFlow = flows.get(client) ?? openFlow(client, address, clientPort);
@@ -56,11 +61,12 @@ export function listenUdp(
     clientFlow.timer.refresh();
     clientFlow.send(message);
   });
+
   return new Promise((resolve, reject) => {
     socket.once("error", reject);
     socket.bind(port, host, () => {
       socket.off("error", reject);
-      // a datagram that cannot be sent is lost, as UDP allows
+      // Ignore send errors, because UDP allows datagrams to be lost.
       socket.on("error", () => {});
       resolve({
         port: socket.address().port,

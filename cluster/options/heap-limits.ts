@@ -9,8 +9,10 @@ const MIB = 1024 * 1024;
  */
 function readHeapSize(): number {
   const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(" ");
-  const megabytes = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1]);
-  return Math.min(megabytes * MIB || Number.POSITIVE_INFINITY, getHeapStatistics().heap_size_limit);
+  const lastMatch = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1);
+  const megabytes = Number(lastMatch?.[1] ?? 0);
+  const v8Limit = getHeapStatistics().heap_size_limit;
+  return megabytes > 0 ? Math.min(megabytes * MIB, v8Limit) : v8Limit;
 }
 
 export const HEAP_SIZE = readHeapSize();
@@ -19,15 +21,14 @@ export const HEAP_SIZE = readHeapSize();
 const RESERVE = Math.max(HEAP_SIZE / 4, 70 * MIB);
 
 /**
- * Whether the old generation has grown into the reserve. The measured usage includes garbage, but V8 collects before
- * garbage fills half of the free space. So on a large heap, garbage alone cannot make this true while live data takes
- * at most half of the heap.
+ * Whether the old generation has grown into the reserve.
+ *
+ * The measured usage includes garbage, but V8 collects before garbage fills half of the free space. If live data takes
+ * at most half of the heap, the usage therefore stays below three quarters, where the reserve of a large heap begins.
  */
 export function isHeapLow(): boolean {
-  const used = getHeapSpaceStatistics().reduce(
-    (sum, space) => sum + (space.space_name.startsWith("new_") ? 0 : space.space_used_size),
-    0,
-  );
+  const oldSpaces = getHeapSpaceStatistics().filter((space) => !space.space_name.startsWith("new_"));
+  const used = oldSpaces.reduce((sum, space) => sum + space.space_used_size, 0);
   return used > HEAP_SIZE - RESERVE;
 }
 

@@ -2,17 +2,21 @@ import type { NetworkInterfaceInfo } from "node:os";
 import { isInCIDR } from "../../kubelet/addresses.js";
 
 /**
- * Picks a local IP address that the API server can connect to. `servers` are the API server's advertised addresses. The
- * default is `local`, the source address of our connections to it. That does not work for an API server in a container,
- * which we reach through a forwarded port. So unless the server runs on this machine, an interface in its subnet is
- * preferred. Pure.
+ * Picks a local IP address that the API server can connect to. Pure.
+ *
+ * `servers` are the API server's advertised addresses. `local` is the source address of this process's connections to
+ * the API server, and is the default result.
  */
 export function reachableAddress(
   servers: readonly string[],
   interfaces: readonly Pick<NetworkInterfaceInfo, "address" | "cidr">[],
   local: string,
 ): string {
-  if (servers.some((server) => interfaces.some(({ address }) => address === server))) return local;
+  const isOnThisMachine = servers.some((server) => interfaces.some(({ address }) => address === server));
+  if (isOnThisMachine) return local;
+
+  // An API server in a container is reached through a forwarded port, and cannot connect back to `local`. Prefer an
+  // interface in the server's subnet.
   const sameSubnet = interfaces.find(({ cidr }) => cidr !== null && servers.some((server) => isInCIDR(cidr, server)));
   return sameSubnet?.address ?? local;
 }

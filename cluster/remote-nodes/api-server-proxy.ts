@@ -14,14 +14,9 @@ export interface ApiEndpoints {
 export function apiEndpoints(informers: Informers): ApiEndpoints | undefined {
   const slice = informers.informer<EndpointSlice>(ENDPOINT_SLICES).get("default", "kubernetes");
   const port = slice?.ports?.[0]?.port;
-  return port === undefined
-    ? undefined
-    : {
-        port,
-        addresses: (slice?.endpoints ?? []).flatMap(({ addresses }) =>
-          (addresses ?? []).flatMap((address) => address ?? []),
-        ),
-      };
+  if (port === undefined) return undefined;
+  const listedAddresses = (slice?.endpoints ?? []).flatMap(({ addresses }) => addresses ?? []);
+  return { port, addresses: listedAddresses.flatMap((address) => address ?? []) };
 }
 
 /** Forwards pods' connections to the remote API server at `url`, the only external host that they can reach. */
@@ -29,11 +24,13 @@ export function createApiServerProxy(informers: Informers, url: string): InProce
   const endpoints = apiEndpoints(informers);
   if (!endpoints) return undefined;
   const { hostname, port, protocol } = new URL(url);
-  const target = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port) || (protocol === "https:" ? 443 : 80) };
+  const hostWithoutBrackets = hostname.replace(/^\[|\]$/g, "");
+  const defaultPort = protocol === "https:" ? 443 : 80;
+  const target = { host: hostWithoutBrackets, port: Number(port) || defaultPort };
   return {
     port: endpoints.port,
     addresses: () => endpoints.addresses,
-    // when either connection closes or fails, so does the other
+    // Copy data in both directions. When either connection closes or fails, `pipeline` closes the other.
     accept: (connection) => void pipeline(connection, connect(target), connection, () => {}),
   };
 }

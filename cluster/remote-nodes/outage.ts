@@ -4,8 +4,9 @@ import type { Clock, Logger, Timer } from "../../client/component/types.js";
 import { isRejectedByServer } from "../../client/remote/index.js";
 
 /**
- * An outage ends this long after a successful request, if no request fails in the meantime. During the delay,
- * heartbeats that were sent during the outage can time out. A flapping connection also counts as only one outage.
+ * An outage ends this long after a successful request, if no request fails in the meantime. The delay gives heartbeats
+ * from the outage time to fail, so that they do not count as a new outage. It also makes a flapping connection count as
+ * only one outage.
  */
 const STABLE_MS = 10_000;
 
@@ -30,27 +31,35 @@ export function monitorOutages(log: Logger, clock: Clock, onRecovery: () => void
     log.warn({ outageSeconds: seconds }, "the API server is available again");
     onRecovery();
   };
+  const onUnavailable = (error: Error): void => {
+    cancelRecovery();
+    if (outageStartedAt !== undefined) return;
+    outageStartedAt = clock.now();
+    log.warn(
+      { error: error.message || (error as NodeJS.ErrnoException).code },
+      "the API server is unavailable: pods keep running, and requests are retried",
+    );
+  };
+  const onSuccess = (): void => {
+    if (outageStartedAt === undefined) return;
+    const seconds = Math.round((clock.now() - outageStartedAt) / 1000);
+    recoveryTimer ??= clock.setTimeout(() => recover(seconds), STABLE_MS, "periodic");
+  };
+
   return {
     log: {
       debug: (fields, message) => log.debug(fields, message),
       info: (fields, message) => log.info(fields, message),
-      warn: (fields, message) =>
-        log[outageStartedAt !== undefined && "error" in fields ? "debug" : "warn"](fields, message),
+      warn(fields, message) {
+        const isCausedByOutage = outageStartedAt !== undefined && "error" in fields;
+        if (isCausedByOutage) log.debug(fields, message);
+        else log.warn(fields, message);
+      },
       error: (fields, message) => log.error(fields, message),
     },
     observe(error) {
-      if (error && !isRejectedByServer(error)) {
-        cancelRecovery();
-        if (outageStartedAt !== undefined) return;
-        outageStartedAt = clock.now();
-        log.warn(
-          { error: error.message || (error as NodeJS.ErrnoException).code },
-          "the API server is unavailable: pods keep running, and requests are retried",
-        );
-      } else if (!error && outageStartedAt !== undefined) {
-        const seconds = Math.round((clock.now() - outageStartedAt) / 1000);
-        recoveryTimer ??= clock.setTimeout(() => recover(seconds), STABLE_MS, "periodic");
-      }
+      if (!error) onSuccess();
+      else if (!isRejectedByServer(error)) onUnavailable(error);
     },
     stop: cancelRecovery,
   };

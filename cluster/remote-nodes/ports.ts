@@ -16,6 +16,7 @@ interface KubeletPorts {
   close(node: string): void;
   /** The endpoint of a node whose port is open. */
   endpointOf(node: string): KubeletEndpoint;
+  /** Terminates TLS on a connection to a kubelet. */
   readonly secure: KubeletServerOptions["secure"];
 }
 
@@ -35,7 +36,10 @@ export function kubeletPorts(
   return {
     async open(node) {
       const existing = listeners.get(node);
-      if (existing) return void (await existing);
+      if (existing) {
+        await existing;
+        return;
+      }
       const opening = listenTcp(address, 0, (socket) => server(node).accept(socket));
       listeners.set(node, opening);
       try {

@@ -18,7 +18,7 @@ export async function ensureStorageClass(client: Client, name: string): Promise<
     metadata: { name, ...(items.length === 0 ? { annotations: { [DEFAULT_CLASS]: "true" } } : {}) },
     provisioner: NODE_VOLUMES,
     reclaimPolicy: "Delete",
-    // the volume is provisioned on the node of its first pod
+    // Wait for the first pod, so that the volume is provisioned on that pod's node.
     volumeBindingMode: "WaitForFirstConsumer",
   };
   await classes.create("", storageClass).catch(ignoreErrors(isAlreadyExists));

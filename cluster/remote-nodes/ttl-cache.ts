@@ -1,7 +1,7 @@
 /** A cache whose entries expire. Concurrent lookups of a key share one load. */
 export class TtlCache<T> {
   private readonly entries = new Map<string, { readonly value: Promise<T>; expiresAt: number }>();
-  /** Bounds memory, because clients control the keys. The oldest entries are evicted first. */
+  /** The cache needs a size limit because clients control the keys. The oldest entries are evicted first. */
   static readonly MAX_ENTRIES = 1000;
 
   constructor(private readonly now: () => number) {}
@@ -9,7 +9,9 @@ export class TtlCache<T> {
   getOrLoad(key: string, load: () => Promise<T>, ttlMs: number | ((value: T) => number)): Promise<T> {
     const cached = this.entries.get(key);
     if (cached && this.now() < cached.expiresAt) return cached.value;
+
     this.entries.delete(key);
+    // The entry does not expire while it is loading. If the load fails, the entry is removed.
     const entry = { value: load(), expiresAt: Number.POSITIVE_INFINITY };
     this.entries.set(key, entry);
     entry.value.then(
@@ -20,7 +22,11 @@ export class TtlCache<T> {
         if (this.entries.get(key) === entry) this.entries.delete(key);
       },
     );
-    if (this.entries.size > TtlCache.MAX_ENTRIES) this.entries.delete(this.entries.keys().next().value as string);
+
+    if (this.entries.size > TtlCache.MAX_ENTRIES) {
+      const [oldestKey] = this.entries.keys();
+      this.entries.delete(oldestKey);
+    }
     return entry.value;
   }
 }

@@ -26,11 +26,9 @@ export const WATCHED_RESOURCES: readonly ResourceRef[] = [
   ...[NAMESPACES, SERVICES, ENDPOINT_SLICES, NETWORK_POLICIES, RESOURCE_CLAIMS, RESOURCE_SLICES],
 ];
 
-/**
- * Narrows what the informers watch. `beside` limits Secrets and ConfigMaps to namespaces that have a pod on a simulated
- * node.
- */
+/** Narrows what the informers watch. `isLean` saves memory by dropping `fieldsV1` from cached objects. */
 export const informerSelections = (isOnSimulatedNode: (pod: Pod) => boolean): readonly InformerSelection[] => {
+  // Watch Secrets and ConfigMaps only in namespaces that have a pod on a simulated node.
   const beside = { ref: PODS, counts: (pod: object) => isOnSimulatedNode(pod as Pod) };
   return [
     { ref: NODES, isLean: true },

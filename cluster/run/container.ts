@@ -25,9 +25,9 @@ function referencedPorts(container: Container): number[] {
   const declaredPorts = ports.flatMap(({ containerPort, protocol = "TCP" }) =>
     protocol === "TCP" ? [containerPort] : [],
   );
-  return [...new Set([...declaredPorts, ...handlerPorts, ...probes.map((probe) => probe?.grpc?.port)])].filter(
-    (port) => port !== undefined,
-  );
+  const grpcPorts = probes.map((probe) => probe?.grpc?.port);
+  const allPorts = [...declaredPorts, ...handlerPorts, ...grpcPorts].filter((port) => port !== undefined);
+  return [...new Set(allPorts)];
 }
 
 export const toRunContainer = (

@@ -1,6 +1,6 @@
 /**
- * The ports of all Services and their endpoints. A process with its pod's network can connect only to ports on which
- * `mockube run` listens.
+ * Tracks the ports of all Services and their endpoints. `mockube run` needs this list because a local process that uses
+ * its pod's network can connect only to ports on which `mockube run` listens.
  */
 
 import type { Service } from "../../api/kinds/schema/api/core.v1.js";
@@ -25,7 +25,8 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
 
   function adjustRefCount(port: number, change: 1 | -1): void {
     const refCount = (refCounts.get(port) ?? 0) + change;
-    if (refCount === 0 || !refCounts.has(port)) sorted = undefined;
+    const changesPortList = refCount === 0 || !refCounts.has(port);
+    if (changesPortList) sorted = undefined;
     if (refCount === 0) refCounts.delete(port);
     else refCounts.set(port, refCount);
   }

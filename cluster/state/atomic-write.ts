@@ -14,7 +14,7 @@ export async function writeFileAtomic(file: string, text: string): Promise<void>
   const handle = await open(temporary, "w", 0o600);
   try {
     await handle.writeFile(text);
-    // flush before renaming, or a crash could leave the file without its content
+    // Flush before renaming. Otherwise, a crash could leave the renamed file without its content.
     await syncFile(handle);
   } finally {
     await handle.close();
@@ -26,7 +26,7 @@ export async function writeFileAtomic(file: string, text: string): Promise<void>
 /** Flushes a folder's directory entries to disk. */
 export async function syncFolder(folder: string): Promise<void> {
   const opened = await open(folder, "r");
-  // some file systems do not support this
+  // Ignore errors, because some file systems cannot flush a folder.
   await syncFile(opened).catch(() => {});
   await opened.close();
 }

@@ -53,7 +53,7 @@ export function prepareStateCleanup(folder: string): () => void {
     try {
       release = claimStore(path.join(folder, "store.db"));
     } catch {
-      // another cluster has started in the folder
+      // Another cluster has started in the folder and holds the lock, so leave its files alone.
       return;
     }
     try {
@@ -63,11 +63,13 @@ export function prepareStateCleanup(folder: string): () => void {
     } finally {
       release();
     }
+
+    // Remove the folder itself only if it did not exist before the start.
     if (entriesBeforeStart) return;
     try {
       rmdirSync(folder);
     } catch {
-      // another process has put a file there
+      // The folder is not empty, because another process has put a file there.
     }
   };
 }
@@ -77,6 +79,7 @@ export function prepareStateCleanup(folder: string): () => void {
  * last.
  */
 export function removeStoreFiles(folder: string, names: readonly string[]): void {
+  // `store.db` is a prefix of the other names, so it comes last in descending order.
   for (const name of names.filter(isStoreFile).sort().reverse())
     rmSync(path.join(folder, name), { recursive: true, force: true });
 }

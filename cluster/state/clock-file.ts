@@ -2,7 +2,7 @@ import { readFile, stat } from "node:fs/promises";
 import path from "node:path";
 import { writeFileAtomic } from "./atomic-write.js";
 
-/** Keeps the time of a clock that was moved by hand, so that the cluster's time does not go back after a restart. */
+/** Stores the time of a manually advanced clock, so that the cluster's time does not go backwards after a restart. */
 export interface ClockFile {
   /** Returns the saved time in epoch milliseconds, or undefined if the clock was never advanced. */
   read(): Promise<number | undefined>;

@@ -41,11 +41,13 @@ export async function refreshKubeconfigs(
   for (const file of await rememberedKubeconfigs(folder)) {
     if (except.includes(file)) continue;
     try {
-      const previous = /^ +server: "?([^\s"]+)/m.exec(readRegularFile(path.join(folder, "kubeconfig")))?.[1];
+      const ownKubeconfig = readRegularFile(path.join(folder, "kubeconfig"));
+      const previous = /^ +server: "?([^\s"]+)/m.exec(ownKubeconfig)?.[1];
       const text = readRegularFile(file);
       // Skip a file that does not mention mockube or already has the right URL. This check usually avoids loading the
       // YAML library.
-      if (!text.includes("mockube") || (previous === connection.server && text.includes(previous))) continue;
+      const isUpToDate = previous === connection.server && text.includes(previous);
+      if (!text.includes("mockube") || isUpToDate) continue;
       const { refreshServer } = await import("../../client/kubeconfig/refresh.js");
       await modifyKubeconfig(file, (latest) => refreshServer(latest, connection, folder, previous));
     } catch (error) {

@@ -14,7 +14,10 @@ export async function makeFolder(folder: string): Promise<readonly string[]> {
   });
   if (stats?.isDirectory()) return [];
   if (stats) throw new UserError(`${folder} is not a folder`);
-  const createdParents = path.dirname(folder) === folder ? [] : await makeFolder(path.dirname(folder));
+
+  const parent = path.dirname(folder);
+  const isFileSystemRoot = parent === folder;
+  const createdParents = isFileSystemRoot ? [] : await makeFolder(parent);
   await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") throw new UserError(`cannot write ${folder}: the system does not allow creating it`);
     if (error.code !== "EEXIST") throw error;

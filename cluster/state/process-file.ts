@@ -1,7 +1,7 @@
 /**
- * Records which process has a state folder open, and where its API server listens. The file outlives a process that is
- * killed, so it is only a hint: the lock on the store shows whether the folder is in use, and no signal is ever sent to
- * the recorded process.
+ * Records which process has a state folder open, and where its API server listens. The file is only a hint, because it
+ * stays behind when the process is killed. To find out whether the folder is in use, mockube checks the lock on the
+ * store. It never sends a signal to the recorded process.
  */
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
@@ -28,7 +28,7 @@ export function removeProcessFile(folder: string): void {
   try {
     rmSync(path.join(folder, PROCESS_FILE));
   } catch {
-    // a stale file does no harm, and the store must still be closed
+    // Ignore the error. A stale file does no harm, and throwing would keep the shutdown from closing the store.
   }
 }
 

@@ -13,7 +13,10 @@ import {
 import type { ShutdownStack } from "../shutdown-stack.js";
 import { describeLockHolder, removeProcessFile, writeProcessFile } from "./process-file.js";
 
-/** How often an idle cluster checks that it still has its folder. Every write checks that, too. */
+/**
+ * How often an idle cluster checks that its store's files have not been removed or replaced. Each write also checks
+ * this.
+ */
 const CHECK_INTERVAL_MS = 500;
 
 /** Opens the store in the state folder, or in memory if there is no folder. */

@@ -8,6 +8,7 @@ export const UP_OPTIONS_FILE = "up-options.json";
 
 /** The saved options of `mockube up`. Defaults are omitted, and paths are absolute. */
 export interface UpOptionsRecord {
+  /** The options of the most recent start. */
   readonly lastStart: FlagValues;
   /** The options that a named cluster resumes with. */
   readonly saved?: FlagValues;

@@ -38,9 +38,9 @@ export function beginUpgrade(folder: string, liveStore: Store, previous: Release
           store,
           diffObjects({ store, kinds: readStoredKinds(store) }, { store: backup, kinds: readStoredKinds(backup) }),
         );
-        // watches must not replay objects of the newer version
+        // Compact the history, so that a watch cannot replay objects that the newer version wrote.
         if (store.revision > backup.revision) await store.compact(store.revision);
-        // write the version last, so that a crash cannot leave objects newer than the recorded version
+        // Write the version file last, so that a crash cannot leave objects that are newer than the recorded version.
         writeVersionFile(folder, previous);
       } finally {
         await Promise.all([store?.close(), backup.close()]);
@@ -50,23 +50,26 @@ export function beginUpgrade(folder: string, liveStore: Store, previous: Release
 }
 
 /**
- * Adds the defaults that are new in `release` to the stored objects. kube-apiserver applies them on every read, but
- * mockube serves stored bytes. Without this, the next update would look like a change of the spec.
+ * Adds the defaults that are new in `release` to the stored objects. kube-apiserver applies defaults on every read, but
+ * mockube serves the stored bytes. If the defaults were first added by an object's next update, that update would look
+ * like a change to the spec.
  */
 export function applyNewDefaults(store: Store, previous: Release, release: Release): Promise<void> {
   const changes = new Map<string, WriteDecision>();
-  for (const kind of getBuiltInKinds(release).filter(({ defaults, storedAs }) => defaults && !storedAs))
+  const storedKindsWithDefaults = getBuiltInKinds(release).filter(({ defaults, storedAs }) => defaults && !storedAs);
+  for (const kind of storedKindsWithDefaults) {
     for (const entry of store.list(storagePrefix(kind)).entries) {
       const [withOldDefaults, withNewDefaults] = [previous, release].map((settings) => {
         const object = canonicalize(kind, readWrittenObject(entry, kind));
         kind.defaults?.(object, settings);
         return object;
       });
-      if (!sameJson(withOldDefaults, withNewDefaults))
-        changes.set(entry.key, {
-          action: "put",
-          encode: (revision) => encodeAt(canonicalize(kind, withNewDefaults), revision, kind.schema),
-        });
+      if (sameJson(withOldDefaults, withNewDefaults)) continue;
+      changes.set(entry.key, {
+        action: "put",
+        encode: (revision) => encodeAt(canonicalize(kind, withNewDefaults), revision, kind.schema),
+      });
     }
+  }
   return commitAll(store, changes);
 }

@@ -39,8 +39,11 @@ export function resolveRelease(
     throw new Error(
       `the cluster in ${folder} is Kubernetes ${stored.version} and cannot be downgraded to ${version}. For a new cluster, use another --name or --state`,
     );
+
   for (const [gate, isOn] of Object.entries(stored?.gates ?? {})) {
-    const reason = featureGates?.[gate] === undefined && validateGate(gate, isOn, version);
+    const isOverridden = featureGates?.[gate] !== undefined;
+    if (isOverridden) continue;
+    const reason = validateGate(gate, isOn, version);
     if (reason)
       throw new Error(
         `the cluster in ${folder} has the feature gate ${gate}=${isOn}, but ${reason}. To upgrade it, pass --feature-gates ${gate}=${!isOn}`,
@@ -64,7 +67,7 @@ function readVersionFile(folder: string): { version: KubernetesVersion; gates: G
 
 function readIfPresent(folder: string): string {
   const file = versionFilePath(folder);
-  // a power cut may have left the file full of zeros
+  // Ignore NUL bytes, because a power failure can leave the file filled with them.
   return existsSync(file) ? readFileSync(file, "utf8").replaceAll("\0", "") : "";
 }
 

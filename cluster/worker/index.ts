@@ -35,19 +35,23 @@ export interface ThreadOptions extends Omit<ClusterOptions, "clock" | "dns" | (t
  * await cluster.stop();
  */
 export async function startClusterInThread(options: ThreadOptions = {}): Promise<ThreadCluster> {
+  // Errors from the thread get this stack, so that they point to the user's call.
   const caller = new Error();
   Error.captureStackTrace(caller, startClusterInThread);
+
   validateOptionsStrictly("startClusterInThread", options, UNSUPPORTED_OPTIONS);
   const { kubeconfig, ...threadOptions } = options.config
     ? await (await import("../options/config-file/library.js")).withConfigLocations(options.config, options)
     : options;
   const { state } = threadOptions;
+
   const thread = new WorkerThread();
   try {
     // No cluster exists yet, so the cluster ID (0) is ignored.
     const description = await thread.call<ClusterDescription>(caller, 0, "start", threadOptions);
     const [file] = kubeconfigDestinations({ kubeconfig, state });
     if (!kubeconfig) return createThreadClusterProxy(thread, description, undefined, file);
+
     // Write the kubeconfig from the main thread, because the writer must know which clusters are running in this
     // process.
     const { url: server, ca, token } = description;

@@ -57,7 +57,7 @@ export interface CallbackResult {
   readonly threw?: true;
 }
 
-/** The parts of an error that are sent. */
+/** An error in a form that can be sent between threads. */
 interface ThreadError {
   readonly name: string;
   readonly message: string;
@@ -85,7 +85,8 @@ const ERRORS: Readonly<Record<string, new (message: string) => Error>> = { WaitE
 
 /** Recreates an error with its original class. It gets the stack of `caller`, the call site in the main thread. */
 export function deserializeError({ name, message, status, headers, more }: ThreadError, caller: Error): Error {
-  const error = status ? new ApiError(status, headers) : Object.assign(new (ERRORS[name] ?? Error)(message), more);
+  const ErrorClass = ERRORS[name] ?? Error;
+  const error = status ? new ApiError(status, headers) : Object.assign(new ErrorClass(message), more);
   if (error.name !== name) error.name = name;
   const lines = caller.stack?.split("\n").filter((line) => /^ +at /.test(line)) ?? [];
   error.stack = [`${name}: ${message}`, ...lines].join("\n");

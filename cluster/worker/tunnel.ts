@@ -11,6 +11,8 @@ export async function openTunnel(connection: Duplex): Promise<number> {
     pipeBothWays(socket, connection);
   });
   if (connection.destroyed) close();
-  connection.once("close", () => isTaken || close());
+  connection.once("close", () => {
+    if (!isTaken) close();
+  });
   return port;
 }

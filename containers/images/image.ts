@@ -15,6 +15,7 @@ export interface Image {
   readonly uid?: number;
   /** The image's STOPSIGNAL. */
   readonly stopSignal?: Signal;
+  /** The image's files. */
   readonly layer: FolderEntry;
   /** Adapts a new container's files to the contents of its volumes, before its command starts. */
   prepareFiles?(root: ProcessFiles): void;
@@ -41,8 +42,8 @@ export interface Image {
   /** Programs that exist in the image, but are not simulated. */
   readonly unsimulatedPrograms?: ReadonlySet<string>;
   /**
-   * Whether the real image contains a program that mockube does not simulate. If this function is absent, any program
-   * is assumed to possibly exist.
+   * Whether the real image contains `program`, which mockube does not simulate. Without this function, mockube assumes
+   * that the image may contain any program.
    */
   hasUnsimulated?(program: string): boolean;
   /** Whether mockube can run this particular command line of an otherwise unsimulated program. */
@@ -87,7 +88,7 @@ export function resolveCommand(
   args: readonly string[] = [],
 ): readonly string[] {
   if (containerCommand.length > 0) return [...containerCommand, ...args];
-  if (runsArguments && (SYSTEM_COMMAND.test(args[0] ?? "") || (args.length > 0 && args[0] === entrypoint[0])))
-    return args;
+  const startsWithProgram = args.length > 0 && (SYSTEM_COMMAND.test(args[0]) || args[0] === entrypoint[0]);
+  if (runsArguments && startsWithProgram) return args;
   return [...entrypoint, ...(args.length > 0 ? args : command)];
 }

@@ -4,8 +4,8 @@ import type { Process } from "../program.js";
 import { dialHost, NameError, Unreachable } from "../shell/system/connection.js";
 
 /**
- * Accepts connections until the returned function is called, which also closes the open ones. Throws SystemError
- * EADDRINUSE.
+ * Accepts connections on a port. The port "others" stands for every port that has no listener of its own. Returns a
+ * function that stops listening and closes the open connections. Throws SystemError EADDRINUSE if the port is taken.
  */
 export function acceptConnections(
   process: Process,

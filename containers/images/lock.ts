@@ -12,5 +12,6 @@ const LOCK_FD = 19;
 export function lockFile(process: Process, path: string): boolean {
   const stream = open(process, path, { read: true, write: true, create: true, mode: 0o600 });
   process.assign(LOCK_FD, stream);
-  return !stream.file || tryLock(stream.file, false);
+  const isShared = false;
+  return !stream.file || tryLock(stream.file, isShared);
 }

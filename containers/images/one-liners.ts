@@ -33,15 +33,24 @@ const INLINE_CODE_FLAG = /^-\w*[ec]$|^--eval$/;
 const PRINT_STATEMENT =
   /^\s*(print|puts|say|console\.log|echo)\b\s*\(?\s*(?:"([^"\\$@#{}]*)(\\n)?"|'([^'\\]*)'|(-?\d+)|bpi\((\d+)\))\s*\)?\s*;?\s*$/;
 
+/** Whether a print function appends a newline. Those of perl and php do not, except with perl's `say` or `-l`. */
+function appendsNewline(command: readonly string[], verb: string): boolean {
+  const isPerlOrPhp = /(?:^|\/)(?:perl|php)[\d.]*$/.test(command[0]);
+  if (!isPerlOrPhp) return true;
+  return verb === "say" || command.some((word) => /^-[a-z]*l/.test(word));
+}
+
 /** The output of a recognized one-liner, or undefined if it needs a real interpreter. */
 export function evaluateOneLiner(command: readonly string[]): string | undefined {
-  const index = command.findIndex((word) => INLINE_CODE_FLAG.test(word));
-  const [, verb, doubleQuoted, trailingNewline = "", singleQuoted, number, digits] =
-    PRINT_STATEMENT.exec(index < 1 ? "" : (command[index + 1] ?? "")) ?? [];
-  if (verb === undefined || Number(digits) > MAX_DIGITS || Number(digits) === 0) return undefined;
-  const text = doubleQuoted ?? singleQuoted ?? number ?? pi(Number(digits));
-  // perl and php add no newline, except with perl's `say` or `-l`.
-  const omitsNewline =
-    /(?:^|\/)(?:perl|php)[\d.]*$/.test(command[0]) && verb !== "say" && !command.some((word) => /^-[a-z]*l/.test(word));
-  return `${text}${trailingNewline && "\n"}${omitsNewline ? "" : "\n"}`;
+  const flagIndex = command.findIndex((word) => INLINE_CODE_FLAG.test(word));
+  if (flagIndex < 1) return undefined;
+  const match = PRINT_STATEMENT.exec(command[flagIndex + 1] ?? "");
+  if (!match) return undefined;
+
+  const [, verb, doubleQuoted, trailingNewline, singleQuoted, number, digits] = match;
+  if (Number(digits) > MAX_DIGITS || Number(digits) === 0) return undefined;
+  let output = doubleQuoted ?? singleQuoted ?? number ?? pi(Number(digits));
+  if (trailingNewline) output += "\n";
+  if (appendsNewline(command, verb)) output += "\n";
+  return output;
 }

@@ -6,7 +6,8 @@ import { writeAndReturn } from "./write.js";
 
 /** Source: build/pause/linux/pause.c. */
 const pause: Program = async (process) => {
-  const signal = await trapStopSignals(process)();
+  const waitForStopSignal = trapStopSignals(process);
+  const signal = await waitForStopSignal();
   return writeAndReturn(
     process.stderr,
     `Shutting down, got signal: ${signal === "INT" ? "Interrupt" : "Terminated"}\n`,

@@ -17,42 +17,51 @@ const MIN_IDLE_MS = 20;
  * Wraps a container's busy notifications with a time limit, so that an endless loop cannot block callers that wait for
  * the cluster to become idle.
  */
-export function limitBusyTime(work: KernelWork): KernelWork {
-  let busySince = 0;
-  let idleSince = Number.NEGATIVE_INFINITY;
-  let isReportedBusy = false;
+export const limitBusyTime = (work: KernelWork): KernelWork => new BusyTimeLimiter(work);
+
+class BusyTimeLimiter implements KernelWork {
+  private busySince = 0;
+  private idleSince = Number.NEGATIVE_INFINITY;
+  private isReportedBusy = false;
   /**
    * The timer for the time limit. It is left running between busy periods instead of being recreated, because programs
    * block and resume very often.
    */
-  let timer: NodeJS.Timeout | undefined;
-  const endBusyPeriod = (): void => {
-    if (!isReportedBusy) return;
-    isReportedBusy = false;
-    work.end();
+  private timer: NodeJS.Timeout | undefined;
+
+  constructor(private readonly work: KernelWork) {}
+
+  readonly begin = (): void => {
+    const now = performance.now();
+    if (now - this.idleSince > MIN_IDLE_MS) this.busySince = now;
+    const remainingMs = this.busySince + MAX_BUSY_MS - now;
+    if (remainingMs <= 0) return;
+    this.isReportedBusy = true;
+    this.work.begin();
+    if (!this.timer) this.startTimer(remainingMs);
   };
-  const startTimer = (remainingMs: number): void => {
-    timer = setTimeout(() => {
-      timer = undefined;
-      const extraMs = busySince + MAX_BUSY_MS - performance.now();
-      if (isReportedBusy && extraMs > 0) startTimer(extraMs);
-      else endBusyPeriod();
-    }, remainingMs);
-    timer.unref();
+
+  readonly end = (): void => {
+    this.idleSince = performance.now();
+    this.reportIdle();
   };
-  return {
-    begin() {
-      const now = performance.now();
-      if (now - idleSince > MIN_IDLE_MS) busySince = now;
-      const remainingMs = busySince + MAX_BUSY_MS - now;
-      if (remainingMs <= 0) return;
-      isReportedBusy = true;
-      work.begin();
-      if (!timer) startTimer(remainingMs);
-    },
-    end() {
-      idleSince = performance.now();
-      endBusyPeriod();
-    },
-  };
+
+  private reportIdle(): void {
+    if (!this.isReportedBusy) return;
+    this.isReportedBusy = false;
+    this.work.end();
+  }
+
+  private startTimer(delayMs: number): void {
+    this.timer = setTimeout(() => this.checkLimit(), delayMs);
+    this.timer.unref();
+  }
+
+  private checkLimit(): void {
+    this.timer = undefined;
+    // Time remains if a new busy period has begun since the timer was started.
+    const remainingMs = this.busySince + MAX_BUSY_MS - performance.now();
+    if (this.isReportedBusy && remainingMs > 0) this.startTimer(remainingMs);
+    else this.reportIdle();
+  }
 }

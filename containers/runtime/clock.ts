@@ -11,6 +11,7 @@ export class ContainerClock implements Time {
   constructor(
     private readonly time: Time,
     startedAt: number,
+    /** Whether the container's timers are scheduled as periodic background work. */
     private readonly isRoutine = false,
   ) {
     if (startedAt < time.now()) this.frozenAt = startedAt;
@@ -34,6 +35,7 @@ export class ContainerClock implements Time {
     this.time.clearTimeout(timer);
   }
 
+  /** Unfreezes the clock, which then shows the cluster's current time. */
   catchUp(): void {
     this.frozenAt = undefined;
   }

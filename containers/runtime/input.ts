@@ -10,7 +10,9 @@ export class ContainerInput {
 
   /** With `isOnce`, stdin closes when the first attached client disconnects (`stdinOnce`). */
   constructor(private readonly isOnce: boolean) {
-    ({ reader: this.reader, writer: this.writer } = pipe());
+    const { reader, writer } = pipe();
+    this.reader = reader;
+    this.writer = writer;
     this.writer.retain();
   }
 

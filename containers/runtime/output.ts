@@ -3,9 +3,7 @@ import type { ByteSink } from "../kernel/descriptor.js";
 import type { Time } from "../kernel/kernel.js";
 import { toByteSink } from "../kernel/node-streams.js";
 
-/**
- * How long a container waits for an attached client that does not read, in milliseconds. Then the client is cut off.
- */
+/** An attached client that does not read its output for this long is disconnected. */
 const SLOW_READER_TIMEOUT_MS = 10_000;
 
 /** How many bytes are kept for the first client that attaches. */
@@ -15,6 +13,7 @@ const NEWLINE = 10;
 /** The output of a container: it goes to the log, and to all attached clients. */
 export class ContainerOutput implements ByteSink {
   private readonly readers = new Set<Writable>();
+  /** The early output that the first client receives when it attaches. Undefined if no output is being kept. */
   private replay: Buffer | undefined;
 
   /** With `expectsClient`, early output is kept for a client that is expected to attach. */
@@ -43,14 +42,13 @@ export class ContainerOutput implements ByteSink {
   }
 
   write(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
-    // Discard the replay buffer once it would exceed the limit. A client that attaches later then gets only new output.
-    if (this.replay)
-      this.replay =
-        this.replay.length + bytes.length > MAX_REPLAY_BYTES ? undefined : Buffer.concat([this.replay, bytes]);
+    this.keepForReplay(bytes);
     const readers = [...this.readers];
+    // The write is done when the log and every client have taken the bytes.
     let pendingWrites = 1 + readers.length;
     const onWritten = (): void => {
-      if (--pendingWrites === 0) done(true);
+      pendingWrites--;
+      if (pendingWrites === 0) done(true);
     };
     const cancels = [
       this.log.write(bytes, onWritten),
@@ -59,6 +57,13 @@ export class ContainerOutput implements ByteSink {
     return () => {
       for (const stop of cancels) stop();
     };
+  }
+
+  private keepForReplay(bytes: Uint8Array): void {
+    if (!this.replay) return;
+    // Discard the replay buffer once it would exceed the limit. A client that attaches later then gets only new output.
+    const exceedsLimit = this.replay.length + bytes.length > MAX_REPLAY_BYTES;
+    this.replay = exceedsLimit ? undefined : Buffer.concat([this.replay, bytes]);
   }
 
   private writeTo(reader: Writable, bytes: Uint8Array, done: () => void): () => void {

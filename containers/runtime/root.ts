@@ -47,7 +47,10 @@ export interface ContainerStorage {
   readonly quota: FileQuota;
 }
 
-/** Builds the container's file system, as seen by root. Throws like `createMounts`. */
+/**
+ * Builds the container's file system, as the root user sees it. `writableRoot` shows the same files as `root`, but
+ * ignores `readOnlyRootFilesystem`. Throws if a volume cannot be mounted.
+ */
 export function createRootFileSystem(
   config: ContainerConfig,
   layerOf: (image: string) => FolderEntry,
@@ -64,6 +67,7 @@ export function createRootFileSystem(
     now,
   });
   kernel.root = root.root as FolderNode;
+
   const { isPrivileged, hasSeccompFilter, noNewPrivileges, limits, startedAt } = config;
   const security = { isPrivileged, hasSeccompFilter, noNewPrivileges };
   const procContext = {
@@ -84,6 +88,7 @@ export function createRootFileSystem(
       ? [{ path: config.terminationMessagePath, volume: terminationLogVolume(now) }]
       : []),
   ];
+
   const mounts = createMounts(config.mounts, { root, disks, now, system, layerOf });
   const tree: FileTree = new FileTree(root, mounts, config.isRootReadOnly);
   return { root: new FileTreeView(tree, ROOT), writableRoot: new FileTreeView(new FileTree(root, mounts), ROOT) };

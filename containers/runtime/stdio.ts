@@ -32,6 +32,7 @@ export function terminalStdio(
   input: ByteSource = IDLE_INPUT,
   output: ByteSink = NULL_SINK,
 ): Stdio {
+  // As in kill(2), a negative ID addresses a process group.
   const terminal = createTerminal({ input, output, size, signal: (group, name) => void kernel.signal(-group, name) });
   return { ...createStdio(terminal.descriptor, terminal.descriptor, terminal.descriptor), terminal };
 }

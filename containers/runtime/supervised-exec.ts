@@ -9,7 +9,7 @@ import type { MainProcess } from "./main-process.js";
 
 /**
  * Starts the command of a probe or hook. Except in strict mode, the command counts as successful if its result cannot
- * be simulated. Throws like `Kernel.start`.
+ * be simulated. Throws if the command cannot be started.
  */
 export function startSupervised(
   kernel: Kernel,
@@ -23,6 +23,7 @@ export function startSupervised(
     return !main.isStrict;
   };
   if (main.isStrict) return kernel.start({ args }, { ...initialState, skip });
+
   const { knowledge } = main.supervisor.options;
   const supervisor: Supervisor = new Supervisor({
     knowledge,
@@ -36,15 +37,15 @@ export function startSupervised(
     },
   });
   const supervisedState = { ...initialState, skip, supervisor };
+
+  const { files, env } = initialState;
   try {
-    findExecutable(initialState.files, initialState.env, args);
+    findExecutable(files, env, args);
   } catch (error) {
     const isMissing = error instanceof SystemError && error.code === "ENOENT";
-    if (
-      !isMissing ||
-      !knowledge.mayHaveProgram(initialState.files, initialState.env, args[0] ?? "", supervisor.hasGap("program"))
-    )
-      throw error;
+    if (!isMissing) throw error;
+    const mayExistInRealImage = knowledge.mayHaveProgram(files, env, args[0] ?? "", supervisor.hasGap("program"));
+    if (!mayExistInRealImage) throw error;
     // The real image may have the missing program, so run a stub instead of failing.
     return kernel.start({ args, program: unknownCommandStub }, supervisedState);
   }

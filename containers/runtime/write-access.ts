@@ -13,19 +13,24 @@ function checkWriteAccess(
   { uid, isRootReadOnly, open: writableMounts }: WriteRestriction,
 ): boolean {
   const tree = new FileTree(memoryVolume({ layer, size: 0, now: () => 0 }));
-  const root = new FileTreeView(tree, ROOT);
-  const resolveLinks = (path: string): string => (root.kind(path) ? root.real(path) : path);
-  const files = new FileTreeView(tree, resolveAccount(uid === undefined ? {} : { uid }, imageUid, root).user);
+  const filesAsRoot = new FileTreeView(tree, ROOT);
+  const { user } = resolveAccount(uid === undefined ? {} : { uid }, imageUid, filesAsRoot);
+  const filesAsUser = new FileTreeView(tree, user);
+
+  const resolveLinks = (path: string): string => (filesAsRoot.kind(path) ? filesAsRoot.real(path) : path);
   const writablePaths = new Set(writableMounts.map(resolveLinks));
-  return writes.every((path) => writablePaths.has(resolveLinks(path)) || (!isRootReadOnly && files.may(path, "write")));
+  return writes.every((path) => {
+    if (writablePaths.has(resolveLinks(path))) return true;
+    return !isRootReadOnly && filesAsUser.may(path, "write");
+  });
 }
 
 /** Caches the last result for each image, as the pods of one workload have the same settings. */
 const lastResults = new WeakMap<Image, { readonly key: string; readonly canWrite: boolean }>();
 
 /**
- * Predicts whether the server can write the paths it needs. Returns false if only starting the server can tell, as when
- * a PVC is mounted there.
+ * Predicts whether the image's server can write the paths that it needs. Also returns false if the answer is unknown
+ * until the server starts, for example because a PVC is mounted at one of the paths.
  */
 export function mayWrite(image: Image, restriction: WriteRestriction): boolean {
   const key = `${restriction.uid} ${restriction.isRootReadOnly} ${restriction.open.join(" ")}`;

@@ -24,8 +24,9 @@ export const withErrorReporting =
       if (!(error instanceof CommandError)) throw error;
       const name = commandName(process);
       if (error instanceof HelpRequested) {
+        const optionList = error.lines.map((line) => `  ${line}\n`).join("");
         await process.stdout.write(
-          `Usage: ${name} [OPTION]... [ARGUMENT]...\n\n${name} has these options here:\n${error.lines.map((line) => `  ${line}\n`).join("")}`,
+          `Usage: ${name} [OPTION]... [ARGUMENT]...\n\n${name} has these options here:\n${optionList}`,
         );
         return 0;
       }

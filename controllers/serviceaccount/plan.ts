@@ -15,7 +15,10 @@ export const rootCAConfigMap = (caCert: string): ConfigMap => ({
   data: { "ca.crt": caCert },
 });
 
-/** Whether the ConfigMap contains exactly the certificate. As upstream, any non-empty description is accepted. */
+/**
+ * Whether the ConfigMap contains only the CA certificate, and has a description. As upstream, the description's text is
+ * not checked.
+ */
 export const rootCAIsCorrect = (map: ConfigMap, caCert: string): boolean => {
   const data: Record<string, string> = map.data ?? {};
   return (

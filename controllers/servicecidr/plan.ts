@@ -33,12 +33,13 @@ const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
 /** Whether each network of this ServiceCIDR lies inside another ServiceCIDR. */
 function isCoveredByOthers(object: ServiceCIDR, serviceCidrs: readonly ServiceCIDR[]): boolean {
   return networksOf(object).every((network) => {
-    const containing = serviceCidrs.flatMap((other) =>
-      networksOf(other).flatMap((cidr) =>
-        cidr.prefix <= network.prefix && overlap(cidr, network) ? [nameOf(other)] : [],
-      ),
-    );
-    return containing.length > 1 || (containing.length === 1 && containing[0] !== nameOf(object));
+    // A ServiceCIDR is listed once for each of its networks that contains `network`. The list can include `object`
+    // itself.
+    const containing = serviceCidrs.flatMap((other) => {
+      const supernets = networksOf(other).filter((cidr) => cidr.prefix <= network.prefix && overlap(cidr, network));
+      return supernets.map(() => nameOf(other));
+    });
+    return containing.length > 1 || containing.some((name) => name !== nameOf(object));
   });
 }
 
@@ -49,16 +50,14 @@ function canDelete(
   addresses: readonly IPAddress[],
 ): boolean {
   if (isCoveredByOthers(object, serviceCidrs)) return true;
-  const families = new Set(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
+  const families = new Set<string>(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
   const isOnlyCoveredHere = (address: IPAddress): boolean => {
     const containing = findServiceCIDRsOf(nameOf(address), serviceCidrs);
     return containing.length === 1 && containing[0] === nameOf(object);
   };
   return !addresses.some(
     (address) =>
-      isAllocated(address) &&
-      families.has((address.metadata.labels?.[FAMILY_LABEL] ?? "") as never) &&
-      isOnlyCoveredHere(address),
+      isAllocated(address) && families.has(address.metadata.labels?.[FAMILY_LABEL] ?? "") && isOnlyCoveredHere(address),
   );
 }
 

@@ -33,8 +33,17 @@ export const statefulSetController: Controller = {
       reconcile,
     });
     const enqueue = (set: StatefulSet): void => queue.add(keyOf(set));
+    const enqueueSetsOfOwningPods = (claim: PersistentVolumeClaim): void => {
+      const { namespace = "", ownerReferences = [] } = claim.metadata;
+      for (const ref of ownerReferences) {
+        if (ref.kind !== "Pod") continue;
+        const set = sets.get(namespace, parentAndOrdinal(ref.name).parent);
+        if (set) enqueue(set);
+      }
+    };
 
     const unsubscribes = [
+      // Explains the state of a StatefulSet's pod for `mockube why`.
       ctx.journal.source(NAME, ({ kind, namespace = "", name }) => {
         const { parent, ordinal } = parentAndOrdinal(name);
         const set = kind === "Pod" && ordinal >= 0 ? sets.get(namespace, parent) : undefined;
@@ -57,18 +66,9 @@ export const statefulSetController: Controller = {
         }),
         CHANGES_ONLY,
       ),
-      // A replacement pod may be waiting for this claim to be deleted. As upstream, other claim changes do not enqueue
-      // the set.
-      claims.handle({
-        delete: (claim) => {
-          const { namespace = "", ownerReferences = [] } = claim.metadata;
-          for (const ref of ownerReferences) {
-            if (ref.kind !== "Pod") continue;
-            const set = sets.get(namespace, parentAndOrdinal(ref.name).parent);
-            if (set) enqueue(set);
-          }
-        },
-      }),
+      // A replacement pod may be waiting for its old claim to be deleted. As upstream, other changes to claims do not
+      // enqueue the StatefulSet.
+      claims.handle({ delete: enqueueSetsOfOwningPods }),
     ];
     return stoppable(...unsubscribes, queue.stop);
   },

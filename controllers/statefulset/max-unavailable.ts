@@ -17,27 +17,28 @@ export interface RollingUpdateStep {
 /** Resolves `maxUnavailable` to a number of pods. A percentage rounds down, but to at least 1. */
 function resolveMaxUnavailable(set: StatefulSet): number {
   const value = set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1;
-  return Math.max(
-    typeof value === "number" ? value : Math.floor((Number.parseInt(value, 10) * replicasOf(set)) / 100),
-    1,
-  );
+  const podCount = typeof value === "number" ? value : Math.floor((Number.parseInt(value, 10) * replicasOf(set)) / 100);
+  return Math.max(podCount, 1);
 }
 
 export function planUpdateWithinBudget(input: BlockerInput, features: Features): RollingUpdateStep {
   const { set, replicas, isUnavailable } = input;
   const outdated = podsToUpdate(input).reverse();
   if (outdated.length === 0) return { deletions: [] };
+
   const maxUnavailable = resolveMaxUnavailable(set);
   // Count the unavailable replicas of the whole set, including missing ones and those below the partition.
   const unavailable = replicasOf(set) - replicas.filter((replica) => !isUnavailable(replica)).length;
   const budget = Math.max(maxUnavailable - unavailable, 0);
+
   // Replacing a pod that is already unavailable does not reduce availability, so with this feature it uses no budget.
   // Only a Parallel set can have such pods at this point.
   const deletions = features.StatefulSetReplacesUnavailablePods
     ? [...outdated.filter(isUnavailable), ...outdated.filter((pod) => !isUnavailable(pod)).slice(0, budget)]
     : outdated.slice(0, budget);
   if (deletions.length > 0) return { deletions };
-  // List existing pods before missing replicas.
+
+  // The update is blocked by the unavailable replicas. List the existing pods before the missing ones.
   const by = replicas.filter(isUnavailable).sort((a, b) => Number(isMissing(a)) - Number(isMissing(b)));
   return { deletions, blocker: { blocks: "budget", pod: outdated[0], by, unavailable, maxUnavailable } };
 }

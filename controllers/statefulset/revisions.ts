@@ -14,7 +14,9 @@ const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplate
   extractTemplate(revision) ?? set.spec.template;
 
 export interface StatefulSetRevisions {
+  /** The revision that the pods had before the current rollout. */
   readonly current: Revision;
+  /** The revision that matches the StatefulSet's pod template. */
   readonly update: Revision;
   readonly collisionCount: number;
   /** The revisions before this sync, oldest first. */
@@ -37,14 +39,18 @@ export async function syncRevisions(
   const latest = sorted.at(-1);
   // The latest revision may hold the same template in a different serialization.
   const semanticMatch = !exactMatch && latest && restoresTemplate(latest, set.spec.template) ? latest : undefined;
+
   let update: ControllerRevision;
   if (exactMatch && latest && equalRevisions(latest, exactMatch)) update = latest;
   else if (exactMatch) update = await history.renumber(exactMatch, nextRevision(sorted));
   else if (semanticMatch) update = semanticMatch;
   else {
     const wanted = newRevision(set, STATEFUL_SET, set.spec.template, nextRevision(sorted), collisionCount);
-    ({ revision: update, collisionCount } = await history.create(set, wanted, collisionCount));
+    const created = await history.create(set, wanted, collisionCount);
+    update = created.revision;
+    collisionCount = created.collisionCount;
   }
+
   const current = sorted.find((revision) => revision.metadata.name === set.status?.currentRevision) ?? update;
   const toRevision = (revision: ControllerRevision): Revision => ({
     name: revision.metadata.name ?? "",

@@ -22,8 +22,8 @@ function expiry(job: Job): number | undefined {
 
 /**
  * Creates the controller. A finished Job is kept for at least `minRetentionMs`, to imitate the latency of upstream's
- * API requests. Without that delay, a hook's Job can be gone by the time Helm 4 sees it succeed, and Helm fails with
- * NotFound.
+ * API requests. Without that delay, the Job of a Helm 4 hook can be deleted before Helm has seen it succeed. Helm then
+ * fails with NotFound.
  */
 export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller => ({
   name: "ttl-after-finished-controller",

@@ -16,7 +16,10 @@ export const needsDefaultClass = (
   !spec.volumeName &&
   !classes.some(isDefaultClass);
 
-/** Returns the command that sets a default StorageClass, which also applies to pending claims. */
+/**
+ * Returns a command that makes an existing StorageClass the default, which also applies to pending claims. If no class
+ * can provision volumes, the command starts a new cluster instead.
+ */
 export function defaultClassCommand(classes: readonly StorageClass[]): string {
   const usable = classes.find(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner");
   return usable

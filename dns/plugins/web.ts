@@ -12,6 +12,7 @@ export interface WebAddress {
 
 interface PluginPage {
   readonly path: string;
+  /** The Content-Type. Defaults to plain text. */
   readonly type?: string;
   respond(): { readonly code?: number; readonly text: string };
 }
@@ -48,7 +49,8 @@ interface PluginWebServer {
 const listening = new WeakMap<object, Map<string, PluginWebServer>>();
 
 function servePage({ pages }: PluginWebServer, url: string, response: ServerResponse): void {
-  const page = pages.find(({ path }) => path === url.replace(/\?.*/s, ""));
+  const pathWithoutQuery = url.replace(/\?.*/s, "");
+  const page = pages.find(({ path }) => path === pathWithoutQuery);
   const { code = 200, text } = page?.respond() ?? { code: 404, text: "404 page not found\n" };
   response.writeHead(code, { "content-type": page?.type ?? "text/plain; charset=utf-8" }).end(text);
 }

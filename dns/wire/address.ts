@@ -14,6 +14,7 @@ export interface DnsAddress {
 export function parseAddress(text: string): DnsAddress | undefined {
   const ip = parseIPSloppy(text);
   if (!ip || ip.leadingZeros) return undefined;
+  // The parser stores an IPv4 address in the last 4 of its 16 bytes.
   return { family: ip.is4 ? 4 : 6, bytes: Uint8Array.from(ip.is4 ? ip.bytes.slice(12) : ip.bytes), text };
 }
 
@@ -32,8 +33,10 @@ export function reverseAddress(labels: readonly string[]): string | undefined {
     const address = parseAddress(reversed.join("."));
     return address?.family === 4 ? formatAddress(address) : undefined;
   }
+  if (zone !== "ip6.arpa") return undefined;
+  // Each label is one hex digit, and four digits form one group of the IPv6 address.
   const words: string[] = [];
   for (let i = 0; i + 4 <= reversed.length; i += 4) words.push(reversed.slice(i, i + 4).join(""));
-  const address = zone === "ip6.arpa" ? parseAddress(words.join(":")) : undefined;
+  const address = parseAddress(words.join(":"));
   return address && formatAddress(address);
 }

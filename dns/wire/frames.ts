@@ -1,9 +1,11 @@
 /** Framing for DNS over TCP, which puts a two-byte length before each message. Source: RFC 1035, section 4.2.2. */
 
+const LENGTH_PREFIX_BYTES = 2;
+
 export function addLengthPrefix(message: Buffer): Buffer {
-  const bytes = Buffer.allocUnsafe(2 + message.length);
+  const bytes = Buffer.allocUnsafe(LENGTH_PREFIX_BYTES + message.length);
   bytes.writeUInt16BE(message.length);
-  message.copy(bytes, 2);
+  message.copy(bytes, LENGTH_PREFIX_BYTES);
   return bytes;
 }
 
@@ -15,10 +17,10 @@ export function readFrames(onMessage: (message: Buffer) => void): (chunk: Buffer
   let buffered: Buffer = Buffer.alloc(0);
   return (chunk) => {
     buffered = buffered.length ? Buffer.concat([buffered, chunk]) : chunk;
-    while (buffered.length >= 2) {
-      const end = 2 + buffered.readUInt16BE(0);
+    while (buffered.length >= LENGTH_PREFIX_BYTES) {
+      const end = LENGTH_PREFIX_BYTES + buffered.readUInt16BE(0);
       if (buffered.length < end) return;
-      const message = buffered.subarray(2, end);
+      const message = buffered.subarray(LENGTH_PREFIX_BYTES, end);
       buffered = buffered.subarray(end);
       onMessage(message);
     }

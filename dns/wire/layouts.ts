@@ -1,7 +1,11 @@
 /**
  * Validates record data against its type's layout, a string with one character per field. `FIELD_BYTES` lists the
- * fixed-size fields. The others are: `n` a domain name, `t` a length-prefixed string, `T` strings up to the end, `B`
- * and `W` bytes with an 8-bit or 16-bit length, `m` a type bitmap, and `*` all remaining bytes.
+ * fixed-size fields. The others are:
+ * - `n`: a domain name
+ * - `t`, `T`: one length-prefixed string, or such strings up to the end
+ * - `B`, `W`: bytes with an 8-bit or a 16-bit length prefix
+ * - `m`: a type bitmap
+ * - `*`: all remaining bytes
  */
 import { type DnsReader, MalformedMessage } from "./reader.js";
 import { layoutOf } from "./types.js";
@@ -54,8 +58,8 @@ function skipField(reader: DnsReader, field: string, end: number): void {
 
 /**
  * Validates and skips a record's data, which ends at offset `end`. Throws MalformedMessage if the data does not fit the
- * layout of the record type. It may be empty, as in dynamic updates, or end after any field. Source: miekg/dns, msg.go
- * UnpackRRWithHeader and the unpack functions of its types.
+ * layout of the record type. The data may end after any field, and may be empty, as in dynamic updates. Source:
+ * miekg/dns, msg.go UnpackRRWithHeader and the unpack functions of its types.
  */
 export function skipData(reader: DnsReader, type: number, end: number): void {
   if (reader.offset === end) return;

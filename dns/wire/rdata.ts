@@ -9,12 +9,11 @@ import type { DnsWriter } from "./write.js";
  */
 const COMPRESSIBLE_TYPES = new Set([3, 4, 7, 8, 9, 14, 17, 18, 21, 26, 35, 36, 39]);
 
+const encodeWithLengthByte = (text: string): Buffer => Buffer.from(String.fromCharCode(text.length) + text, "latin1");
+
 /** Encodes a domain name without compression. */
 const encodeName = (labels: readonly string[]): Buffer =>
-  Buffer.concat([
-    ...labels.map((label) => Buffer.from(String.fromCharCode(label.length) + label, "latin1")),
-    Buffer.of(0),
-  ]);
+  Buffer.concat([...labels.map(encodeWithLengthByte), Buffer.of(0)]);
 
 /**
  * Reads record data as raw bytes, expanding compressed names. In a layout, `n` is a name and `w` a 16-bit word; other
@@ -25,8 +24,7 @@ function readOpaque(reader: DnsReader, type: number, end: number): Uint8Array {
   const parts = Array.from(layoutOf(type), (part) => {
     if (part === "n") return encodeName(reader.name());
     if (part === "w") return reader.octets(2);
-    const text = reader.text();
-    return Buffer.from(String.fromCharCode(text.length) + text, "latin1");
+    return encodeWithLengthByte(reader.text());
   });
   return Buffer.concat(parts);
 }
@@ -46,6 +44,8 @@ export function readData(reader: DnsReader, type: number, end: number): RecordDa
     return { type, texts };
   }
   if (!FIELDS[type]) return { type: OPAQUE, actualType: type, bytes: readOpaque(reader, type, end) };
+
+  // `FIELDS` lists the fields of each type. A field's kind is the name of the reader's method for that field.
   const data: Record<string, string | number> = { type };
   for (const [field, kind] of FIELDS[type]) data[field] = kind === "name" ? joinLabels(reader.name()) : reader[kind]();
   return data as unknown as RecordData;
@@ -54,12 +54,15 @@ export function readData(reader: DnsReader, type: number, end: number): RecordDa
 export function writeData(writer: DnsWriter, data: RecordData): void {
   if ("address" in data) writer.octets(data.address.bytes);
   else if ("bytes" in data) writer.octets(data.bytes);
-  else if ("texts" in data) for (const text of data.texts) writer.text(text);
-  else
+  else if ("texts" in data) {
+    for (const text of data.texts) writer.text(text);
+  } else {
+    // The target of an SRV record must not be compressed. Source: RFC 2782.
+    const compressesNames = data.type !== TYPE.SRV;
     for (const [field, kind] of FIELDS[data.type]) {
       const value = data[field as keyof typeof data] as never;
-      // RFC 2782: the target of SRV is not compressed
-      if (kind === "name") writer.name(value, data.type !== TYPE.SRV);
+      if (kind === "name") writer.name(value, compressesNames);
       else writer[kind](value);
     }
+  }
 }

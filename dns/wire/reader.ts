@@ -68,6 +68,7 @@ export class DnsReader {
     const labels: string[] = [];
     let offset = this.offset;
     let offsetAfterFirstPointer: number | undefined;
+    // The count starts at 1, for the zero byte that ends the name.
     let nameBytes = 1;
     let pointers = 0;
     for (;;) {

@@ -5,9 +5,10 @@ import { className, typeName } from "./types.js";
 function dataText(data: RecordData): string {
   if ("address" in data) return formatAddress(data.address);
   if ("texts" in data) return data.texts.map((text) => JSON.stringify(text)).join(" ");
-  // RFC 3597, section 5
+  // Data of an unknown type is printed as `\# LENGTH HEX`. Source: RFC 3597, section 5.
   if ("bytes" in data) return `\\# ${data.bytes.length} ${Buffer.from(data.bytes).toString("hex")}`.trimEnd();
   const values = FIELDS[data.type].map(([field]) => data[field as keyof typeof data] as string | number);
+  // The string fields are domain names, which are printed with a trailing dot.
   return values.map((value) => (typeof value === "string" ? `${value}.` : value)).join(" ");
 }
 

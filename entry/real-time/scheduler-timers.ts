@@ -1,4 +1,7 @@
-/** The functions of `node:timers` built on promises, for when a test has replaced them before mockube was loaded. */
+/**
+ * Reimplements the functions of `node:timers` with promises. They are used if a test has faked the real ones before
+ * mockube was loaded.
+ */
 import { performance } from "node:perf_hooks";
 import { setImmediate as nextTurn, setTimeout as sleep } from "./promises.js";
 
@@ -70,7 +73,9 @@ export const setInterval = (run: TimerCallback, ms = 1, ...args: unknown[]): Pro
 
 export function setImmediate(run: TimerCallback, ...args: unknown[]) {
   let isCleared = false;
-  void nextTurn().then(() => isCleared || run(...args));
+  void nextTurn().then(() => {
+    if (!isCleared) run(...args);
+  });
   // `ref` and `unref` do nothing, because an immediate keeps the process alive for one turn at most.
   const immediate = {
     ref: () => immediate,

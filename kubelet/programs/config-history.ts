@@ -32,12 +32,16 @@ export class ConfigHistory {
   ): void {
     const at = this.now();
     // Forget changes that are so old that every pod has synced since.
+    const cutoff = at - MAX_SYNC_MS;
     for (const [key, list] of this.changes) {
-      if ((list.at(-1)?.at ?? 0) >= at - MAX_SYNC_MS) break;
+      const lastChangedAt = list.at(-1)?.at ?? 0;
+      if (lastChangedAt >= cutoff) break;
       this.changes.delete(key);
     }
+
     const key = `${kind}/${namespace}/${name}`;
-    const recent = (this.changes.get(key) ?? []).filter((change) => change.at >= at - MAX_SYNC_MS);
+    const recent = (this.changes.get(key) ?? []).filter((change) => change.at >= cutoff);
+    // Delete the key first, so that it moves to the end of the map.
     this.changes.delete(key);
     this.changes.set(key, [...recent, { at, before }]);
   }
@@ -74,5 +78,7 @@ export function lastSync({ metadata }: Pod, { uid, startTime, containers }: PodR
   const lastClientChange = latest(
     (metadata.managedFields ?? []).map(({ subresource, time }) => (subresource === "status" ? undefined : time)),
   );
-  return Math.max(lastPeriodicSync, Math.min(now, Math.max(lastContainerStart, lastClientChange)));
+  // These two times were rounded up, so they can be in the future.
+  const lastTriggeredSync = Math.min(now, Math.max(lastContainerStart, lastClientChange));
+  return Math.max(lastPeriodicSync, lastTriggeredSync);
 }

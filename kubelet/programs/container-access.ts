@@ -33,6 +33,7 @@ export function createLazyStarter(onChange: (runtime: PodRuntime) => void) {
 interface ContainerAccessDeps {
   pods(): Iterable<PodRuntime>;
   find(uid: string): PodRuntime | undefined;
+  /** Starts a container's program, unless it is already running. */
   readonly wake: ReturnType<typeof createLazyStarter>;
   /** Whether the pod has `shareProcessNamespace`. */
   isShared(runtime: PodRuntime): boolean;
@@ -52,13 +53,16 @@ export function createContainerAccess({
       const container =
         runtime &&
         allContainers(runtime).find((candidate) => candidate.spec.name === name && candidate.state.kind === "running");
-      if (container && isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
-      return container && wake(runtime, container);
+      if (!container) return undefined;
+      // With a shared process namespace, the container can see the other containers' processes, so start those too.
+      if (isShared(runtime)) await Promise.allSettled(wakeAll(runtime));
+      return wake(runtime, container);
     },
     hasSynced: (uid) => find(uid) !== undefined,
     writtenBytes(uid, name) {
       const runtime = find(uid);
-      return (runtime && allContainers(runtime).find(({ spec }) => spec.name === name)?.program?.used) ?? 0;
+      const container = runtime && allContainers(runtime).find(({ spec }) => spec.name === name);
+      return container?.program?.used ?? 0;
     },
     podAt(address) {
       for (const runtime of pods()) if (runtime.ip === address) return runtime;

@@ -37,12 +37,14 @@ export async function run(
   const stdout = createOutputCollector();
   const stderr = createOutputCollector();
   const execution = container.exec(command, { stdout: stdout.stream, stderr: stderr.stream }, undefined, onSkipped);
+
   let timer: unknown;
   const timeout = new Promise<undefined>((resolve) => {
     if (Number.isFinite(timeoutMs)) timer = clock.setTimeout(() => resolve(undefined), timeoutMs, "periodic");
   });
   const exitCode = await Promise.race([execution.exited, timeout]);
   clock.clearTimeout(timer);
+
   if (exitCode === undefined) {
     execution.kill();
     // A killed command still exits with 0 if it was waiting for something that mockube does not simulate.

@@ -20,9 +20,9 @@ export function isForeignVolume(
 ): boolean {
   const volume = volumeAt(container, path);
   return containers.some((other) => {
-    if (other === container || !other.spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly))
-      return false;
-    // After a restart of mockube, the flag must be restored from the record on disk.
+    const canWriteVolume = other.spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly);
+    if (other === container || !canWriteVolume) return false;
+    // `hasSkipped` is unset after mockube restarts. Restore it from the list of skipped commands, which is on disk.
     other.hasSkipped ??= skipped.list(uid, other.spec.name).some(affectsCommand);
     return other.hasSkipped || other.program?.runsCommand === false;
   });

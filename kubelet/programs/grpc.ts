@@ -28,30 +28,54 @@ const CODES = [
   "Unauthenticated",
 ];
 
-/** Prepends the five-byte gRPC header, which holds the message length. */
+/** A gRPC message is preceded by a 1-byte compression flag and a 4-byte length. */
+const FRAME_HEADER_BYTES = 5;
+/** The protobuf tag of `HealthCheckRequest.service`: field 1, a string. */
+const SERVICE_TAG = 0x0a;
+/** The protobuf tag of `HealthCheckResponse.status`: field 1, a varint. */
+const STATUS_TAG = 0x08;
+
 function frameMessage(message: Uint8Array): Buffer {
-  const frame = Buffer.alloc(5 + message.length);
+  const frame = Buffer.alloc(FRAME_HEADER_BYTES + message.length);
   frame.writeUInt32BE(message.length, 1);
-  frame.set(message, 5);
+  frame.set(message, FRAME_HEADER_BYTES);
   return frame;
 }
 
-/**
- * Encodes a HealthCheckRequest: the tag 0x0a (field 1, a string), the length as a varint of at most two bytes, and the
- * service name.
- */
-const encodeRequest = (service: string): Buffer => {
-  const name = Buffer.from(service);
-  const size = name.length < 128 ? [name.length] : [(name.length & 127) | 128, name.length >> 7];
-  return frameMessage(name.length === 0 ? name : Buffer.concat([Buffer.from([0x0a, ...size]), name]));
-};
+/** Encodes a protobuf varint of at most two bytes. Each byte holds 7 bits, and its high bit means that more follow. */
+const encodeShortVarint = (value: number): number[] => (value < 0x80 ? [value] : [(value & 0x7f) | 0x80, value >> 7]);
 
-/**
- * Decodes a HealthCheckResponse: the five-byte header, the tag 0x08 (field 1, a varint), and the status. Protobuf omits
- * the field if it is 0.
- */
-const decodeStatus = (response: Buffer): string =>
-  STATES[response.length > 6 && response[5] === 0x08 ? response[6] : 0] ?? "UNKNOWN";
+/** Encodes a HealthCheckRequest. Protobuf omits the service name if it is empty. */
+function encodeRequest(service: string): Buffer {
+  const name = Buffer.from(service);
+  if (name.length === 0) return frameMessage(Buffer.alloc(0));
+  const fieldHeader = Buffer.from([SERVICE_TAG, ...encodeShortVarint(name.length)]);
+  return frameMessage(Buffer.concat([fieldHeader, name]));
+}
+
+/** Returns the status in a HealthCheckResponse. Protobuf omits the field if it is 0, which means UNKNOWN. */
+function decodeStatus(response: Buffer): string {
+  const [tag, status = 0] = response.subarray(FRAME_HEADER_BYTES);
+  if (tag !== STATUS_TAG) return "UNKNOWN";
+  return STATES[status] ?? "UNKNOWN";
+}
+
+/** Converts a finished call to a probe result. `code` and `text` are the call's gRPC status. */
+function toProbeResult(code: number, text: string, response: Buffer): ProbeResult {
+  if (code === UNIMPLEMENTED) {
+    const output = `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${text}`;
+    return { result: "failed", output };
+  }
+  if (code !== 0) {
+    return {
+      result: "failed",
+      output: `error: health rpc probe failed: rpc error: code = ${CODES[code] ?? `Code(${code})`} desc = ${text}`,
+    };
+  }
+  const state = decodeStatus(response);
+  if (state === "SERVING") return { result: "passed", output: "service healthy" };
+  return { result: "failed", output: `service unhealthy (responded with "${state}")` };
+}
 
 /** Sends a health check for a service. Rejects if there is no response. */
 export function checkHealth(
@@ -72,6 +96,7 @@ export function checkHealth(
     };
     session.on("error", fail);
     signal.addEventListener("abort", () => fail(new Error("late")), { once: true });
+
     const stream = session.request({
       ":method": "POST",
       ":path": HEALTH_CHECK_PATH,
@@ -79,6 +104,7 @@ export function checkHealth(
       te: "trailers",
       "user-agent": userAgent,
     });
+
     const chunks: Buffer[] = [];
     let code = 0;
     let text = "";
@@ -92,17 +118,7 @@ export function checkHealth(
     stream.on("error", fail);
     stream.on("end", () => {
       close();
-      const state = decodeStatus(Buffer.concat(chunks));
-      if (code === UNIMPLEMENTED) {
-        const output = `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${text}`;
-        resolve({ result: "failed", output });
-      } else if (code !== 0) {
-        resolve({
-          result: "failed",
-          output: `error: health rpc probe failed: rpc error: code = ${CODES[code] ?? `Code(${code})`} desc = ${text}`,
-        });
-      } else if (state === "SERVING") resolve({ result: "passed", output: "service healthy" });
-      else resolve({ result: "failed", output: `service unhealthy (responded with "${state}")` });
+      resolve(toProbeResult(code, text, Buffer.concat(chunks)));
     });
     stream.end(encodeRequest(service));
   });

@@ -28,7 +28,7 @@ const MAX_BODY_BYTES = 10 * 1024;
 /** Returns the first address of a pod's subnet, which is the source of connections from its node. */
 export const gatewayOf = (address: string): string => address.replace(/[^.:]+$/, "1");
 
-/** The server does not speak TLS. The message is Go's. */
+/** Thrown if the server responds with something other than TLS. The message is the same as in Go. */
 export class NotTlsError extends Error {
   constructor(readonly isHttp: boolean) {
     super(
@@ -52,11 +52,12 @@ function startTls(connection: Duplex): Promise<Duplex> {
     });
     const fail = (error: Error): void => {
       connection.destroy();
-      reject(
-        firstBytes && !isTlsRecordType(firstBytes[0])
-          ? new NotTlsError(firstBytes.toString("latin1", 0, 5) === "HTTP/")
-          : error,
-      );
+      if (firstBytes && !isTlsRecordType(firstBytes[0])) {
+        const isHttp = firstBytes.toString("latin1", 0, 5) === "HTTP/";
+        reject(new NotTlsError(isHttp));
+      } else {
+        reject(error);
+      }
     };
     socket.once("error", fail);
     socket.once("close", () => fail(new Error("EOF")));

@@ -27,11 +27,10 @@ const exceeds = (used: number, limit: string | undefined): limit is string =>
 /** Whether the pod has any limit for local storage. Most pods have none. */
 export function hasStorageLimit({ spec }: Pod): boolean {
   const { volumes = [], containers, initContainers = [], priority = 0 }: PodSpec = spec;
-  return (
-    priority < CRITICAL_PRIORITY &&
-    (volumes.some((volume) => isOnDisk(volume) && volume.emptyDir?.sizeLimit) ||
-      [...containers, ...initContainers].some(limitOf))
-  );
+  const isEvictable = priority < CRITICAL_PRIORITY;
+  if (!isEvictable) return false;
+  const hasVolumeLimit = volumes.some((volume) => isOnDisk(volume) && volume.emptyDir?.sizeLimit);
+  return hasVolumeLimit || [...containers, ...initContainers].some(limitOf);
 }
 
 /** Returns an eviction message if the pod exceeds its ephemeral storage limits. */
@@ -43,15 +42,18 @@ export function findStorageExcess(
   const volumes = (pod.spec.volumes ?? []).filter(isOnDisk).map(({ name, emptyDir }) => {
     return { name, limit: emptyDir?.sizeLimit, used: containers.used(emptyDirFolder(place, pod, name)) };
   });
-  for (const { name, limit, used } of volumes)
+  for (const { name, limit, used } of volumes) {
     if (exceeds(used, limit))
       return `Usage of EmptyDir volume ${quote(name)} exceeds the limit ${quote(canonicalQuantity(limit))}. `;
+  }
+
   // A container that has exited reports 0 bytes for its writable layer.
   const layers = allContainers(runtime).map(({ spec, program }) => ({ spec, used: program?.used ?? 0 }));
   const total = [...volumes, ...layers].reduce((sum, { used }) => sum + used, 0);
   const podLimit = podRequirements(pod, "limits")[STORAGE];
   if (exceeds(total, podLimit))
     return `Pod ephemeral local storage usage exceeds the total limit of containers ${canonicalQuantity(podLimit)}. `;
+
   for (const { spec, used } of layers) {
     const limit = limitOf(spec);
     if (exceeds(used, limit))

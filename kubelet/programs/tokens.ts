@@ -25,11 +25,14 @@ export function createPodTokens(issue: IssueToken, now: () => number): PodTokens
       const { uid = "" } = pod.metadata;
       const key = `${seconds}/${audience}`;
       const cached = tokensByPod.get(uid)?.get(key);
-      if (cached && now() - cached.issuedAt <= Math.min(seconds * 1000 * REFRESH_FRACTION, MAX_AGE_MS))
-        return cached.token;
+      const renewAfterMs = Math.min(seconds * 1000 * REFRESH_FRACTION, MAX_AGE_MS);
+      if (cached && now() - cached.issuedAt <= renewAfterMs) return cached.token;
+
       const token = issue(pod, audience || undefined, seconds);
       if (token === undefined) return cached?.token;
-      tokensByPod.set(uid, (tokensByPod.get(uid) ?? new Map()).set(key, { token, issuedAt: now() }));
+      const podTokens = tokensByPod.get(uid) ?? new Map();
+      podTokens.set(key, { token, issuedAt: now() });
+      tokensByPod.set(uid, podTokens);
       return token;
     },
     forget: (uid) => void tokensByPod.delete(uid),

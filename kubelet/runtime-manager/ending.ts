@@ -7,7 +7,10 @@ import { hasFinished, hasInitFailed } from "./restarts.js";
 import { allContainers, inStopOrder } from "./runtime.js";
 import { containersToSignal, endPod, gracePeriodMs, stoppedAt } from "./stopping.js";
 
-/** Whether only sidecars are left to run. */
+/**
+ * Whether the pod must now be ended, because its main containers have finished or an init container has failed for
+ * good. Sidecars may still be running.
+ */
 const isDone = (view: PodView): boolean => !view.runtime.terminated && (hasFinished(view) || hasInitFailed(view));
 
 /** Ends the pod and stops its remaining containers. Sidecars stop in the reverse order of their start. */

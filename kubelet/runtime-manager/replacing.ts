@@ -9,7 +9,10 @@ import { isWaiting } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
 import { endContainer, gracePeriodMs, needsStopSignal, stopMs } from "./stopping.js";
 
-/** Whether the spec has another image than the running container. Source: kuberuntime_manager.go containerChanged. */
+/**
+ * Whether the image in the spec differs from the one that the container runs. Source: kuberuntime_manager.go
+ * containerChanged.
+ */
 const hasNewImage = (container: ContainerRuntime): boolean =>
   container.state.kind === "running" && container.role !== "init" && container.image?.name !== container.spec.image;
 
@@ -21,17 +24,19 @@ function replace(view: PodView, container: ContainerRuntime): PodEvent[] {
   const events = [killingEvent(container, `Container ${container.spec.name} definition changed, will be restarted`)];
   endContainer(view, container);
   if (container.state.kind !== "terminated") return events;
-  const { last, state } = container;
-  const { kind: _, ...exit } = state;
+
+  const { last: previousExit, state: terminatedState } = container;
+  const { kind: _, ...exit } = terminatedState;
   container.last = exit;
   events.push(...startPodContainer(view, container));
+
   // If the new image cannot start, and the restart policy forbids a retry, leave the container terminated.
   if (
     isWaiting(container) &&
     !shouldRestartContainer(container, view.pod.spec?.restartPolicy ?? "Always", exit.exitCode)
   ) {
-    container.state = state;
-    container.last = last;
+    container.state = terminatedState;
+    container.last = previousExit;
     delete container.pull;
     delete container.configRetryAt;
   }

@@ -47,7 +47,7 @@ export const RESTART_ALL: PodStage = {
     return Math.min(...ends) + PLEG_PERIOD_MS;
   },
   apply({ runtime, now }): PodEvent[] {
-    // a container that has never started just keeps waiting
+    // A container that has never started keeps waiting, and needs no reset.
     const started = runtime.containers.filter((container) => container.state.kind !== "waiting");
     const running = started.filter((container) => container.state.kind === "running");
     for (const container of running) stopContainer(container, KILLED, timestamp(now));

@@ -1,5 +1,6 @@
 /**
- * Decides whether a container that has ended is restarted, by the restart policy and the container's own rules. Pure.
+ * Pure functions that decide whether an exited container is restarted, based on the restart policy and the container's
+ * restart rules.
  */
 import type { ContainerRestartRule } from "../../api/kinds/schema/api/core.v1.js";
 import type { ContainerRuntime, PodRuntime } from "./runtime.js";
@@ -7,10 +8,11 @@ import type { ContainerRuntime, PodRuntime } from "./runtime.js";
 /** The reason in the status of containers that were removed to restart the whole pod. Source: kubelet_pods.go. */
 export const RESTARTING_ALL = "RestartingAllContainers";
 
-const matchesExitCode = (
-  { exitCodes: { operator, values = [] } = {} }: ContainerRestartRule,
-  exitCode: number,
-): boolean => (operator === "In" ? values.includes(exitCode) : operator === "NotIn" && !values.includes(exitCode));
+function matchesExitCode({ exitCodes = {} }: ContainerRestartRule, exitCode: number): boolean {
+  const { operator, values = [] } = exitCodes;
+  if (operator === "In") return values.includes(exitCode);
+  return operator === "NotIn" && !values.includes(exitCode);
+}
 
 /**
  * The first of the container's rules that matches the exit code. Source: pkg/api/v1/pod/util.go
@@ -22,7 +24,7 @@ const findRestartRule = ({ spec }: ContainerRuntime, exitCode: number): Containe
 /** Whether a container that exited with this code must be restarted. Source: ContainerShouldRestart. */
 export const shouldRestartContainer = (container: ContainerRuntime, podPolicy: string, exitCode: number): boolean => {
   if (findRestartRule(container, exitCode)) return true;
-  // an init container that has succeeded does not run again, whatever the policy
+  // An init container that has succeeded does not run again, regardless of the restart policy.
   if (container.role === "init" && exitCode === 0) return false;
   const policy = container.spec.restartPolicy ?? podPolicy;
   return policy === "Always" || (policy === "OnFailure" && exitCode !== 0);

@@ -1,5 +1,5 @@
 /** Retries containers that have failed. Sources: kuberuntime_manager.go doBackOff, images/image_manager.go. */
-import { pullBackOffEvents } from "../events.js";
+import { type PodEvent, pullBackOffEvents } from "../events.js";
 import { NO_DELAY } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
@@ -7,6 +7,8 @@ import { crashLoopsAt, findContainersToRestart, rememberExit, scheduleRestart, s
 import type { ContainerRuntime } from "./runtime.js";
 import { earliest, startableContainers } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
+
+const isDue = (time: number | undefined, now: number): boolean => time !== undefined && time <= now;
 
 /**
  * Creates a stage that restarts waiting containers once their retry time is reached. `prepare` runs before each start.
@@ -23,15 +25,31 @@ const retryStage = (
   notBefore: ({ runtime }) => earliest(startableContainers(runtime), retryTime),
   apply: (view) =>
     startableContainers(view.runtime)
-      .filter((container) => (retryTime(container) ?? Number.POSITIVE_INFINITY) <= view.now)
+      .filter((container) => isDue(retryTime(container), view.now))
       .flatMap((container) => {
         prepare?.(container, view.now);
         return startPodContainer(view, container);
       }),
 });
 
+/** Returns the exited containers whose restart has not been scheduled yet. */
 const newlyEnded = (view: PodView): ContainerRuntime[] =>
   findContainersToRestart(view).filter((container) => container.retryAt === undefined);
+
+const showsPullError = ({ state }: ContainerRuntime): boolean =>
+  state.kind === "waiting" && state.reason === "ErrImagePull";
+
+/** Changes a container's waiting reason to ImagePullBackOff, and returns the events for that change. */
+function showPullBackOff(container: ContainerRuntime): readonly PodEvent[] {
+  if (!container.pull) return [];
+  const { needed, message } = container.pull;
+  container.state = {
+    kind: "waiting",
+    reason: "ImagePullBackOff",
+    message: `Back-off pulling image "${needed.image}": ErrImagePull: ${message}`,
+  };
+  return pullBackOffEvents(container, needed);
+}
 
 export const RETRYING: readonly PodStage[] = [
   {
@@ -47,8 +65,9 @@ export const RETRYING: readonly PodStage[] = [
     duration: () => NO_DELAY,
     notBefore: (view) => earliest(view.runtime.containers, (container) => crashLoopsAt(view, container)),
     apply: (view) => {
-      for (const container of view.runtime.containers)
-        if ((crashLoopsAt(view, container) ?? Number.POSITIVE_INFINITY) <= view.now) showCrashLoop(view, container);
+      for (const container of view.runtime.containers) {
+        if (isDue(crashLoopsAt(view, container), view.now)) showCrashLoop(view, container);
+      }
       return [];
     },
   },
@@ -64,23 +83,9 @@ export const RETRYING: readonly PodStage[] = [
   ),
   {
     name: "pull backs off",
-    match: ({ runtime }) =>
-      startableContainers(runtime).some(
-        (container) => container.state.kind === "waiting" && container.state.reason === "ErrImagePull",
-      ),
+    match: ({ runtime }) => startableContainers(runtime).some(showsPullError),
     duration: () => ({ brisk: 1000, real: 10_000 }),
-    apply: ({ runtime }) =>
-      startableContainers(runtime).flatMap((container) => {
-        if (container.state.kind !== "waiting" || container.state.reason !== "ErrImagePull" || !container.pull)
-          return [];
-        const { needed, message } = container.pull;
-        container.state = {
-          kind: "waiting",
-          reason: "ImagePullBackOff",
-          message: `Back-off pulling image "${needed.image}": ErrImagePull: ${message}`,
-        };
-        return pullBackOffEvents(container, needed);
-      }),
+    apply: ({ runtime }) => startableContainers(runtime).filter(showsPullError).flatMap(showPullBackOff),
   },
   retryStage("pull again", (container) => container.pull?.retryAt),
   retryStage(

@@ -5,7 +5,7 @@
 import { sandboxID } from "../identity.js";
 import type { PodStage } from "../pod-workers/stages.js";
 
-/** How long the kubelet waits after a failure: backOffPeriod in pod_workers.go. */
+/** How long the kubelet waits before it tries again to create a sandbox. Source: pod_workers.go backOffPeriod. */
 const BACK_OFF_MS = 10_000;
 
 export const SANDBOX: PodStage = {

@@ -17,11 +17,10 @@ export const currentInit = (runtime: PodRuntime): ContainerRuntime | undefined =
 export const startableContainers = (runtime: PodRuntime): ContainerRuntime[] => {
   if (!runtime.sandbox?.running) return [];
   const init = currentInit(runtime);
-  // ephemeral containers do not wait for init containers
-  return [
-    ...(init ? [init] : runtime.containers.filter((container) => !isInit(container))),
-    ...runtime.ephemeral,
-  ].filter((container) => isWaiting(container) || container.retryAt !== undefined);
+  const nextInOrder = init ? [init] : runtime.containers.filter((container) => !isInit(container));
+  // Ephemeral containers do not wait for init containers.
+  const candidates = [...nextInOrder, ...runtime.ephemeral];
+  return candidates.filter((container) => isWaiting(container) || container.retryAt !== undefined);
 };
 
 /** Whether the container waits after a failure. */

@@ -18,7 +18,7 @@ import {
   stopContainer,
 } from "./runtime.js";
 
-/** How often the kubelet retries a failed start: pod_workers.go backOffPeriod. */
+/** How long the kubelet waits before it retries a failed start. Source: pod_workers.go backOffPeriod. */
 const RETRY_MS = 10_000;
 /** containerd's start time for a container that could not start. */
 const ZERO_START_TIME = "1970-01-01T00:00:00Z";
@@ -62,6 +62,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     if (!isPresent) return events;
   }
   delete container.pull;
+
   const prediction = behaviour.predict(pod, container.spec, container.role);
   const configError =
     view.runtimes.checkEnvironment(pod, container) ?? verifyRunAsNonRoot(pod, container.spec, prediction.user);
@@ -75,6 +76,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     };
     return [...events, creationFailedEvent(container, fault)];
   }
+
   container.prediction = prediction;
   startContainer(runtime, container, timestamp(now));
   const startError =
@@ -84,6 +86,7 @@ export function startPodContainer(view: PodView, container: ContainerRuntime): P
     view.runner?.afterStart(runtime, container);
     return [...events, ...startedEvents(container)];
   }
+
   // `stopContainer` copies the start time from the running state, so set containerd's zero time there first.
   container.state = { kind: "running", startedAt: ZERO_START_TIME };
   stopContainer(container, NOT_STARTED, timestamp(now), START_ERROR, startError);

@@ -26,7 +26,7 @@ const SUBRESOURCES: Readonly<Record<string, readonly string[]>> = {
 
 interface RequiredAccess {
   readonly verb: string;
-  /** Subresources of the node. */
+  /** The user needs `verb` on at least one of these Node subresources. */
   readonly subresources: readonly string[];
 }
 
@@ -35,6 +35,6 @@ export const requiredAccess = (method: string, root: string): RequiredAccess => 
   subresources: Object.hasOwn(SUBRESOURCES, root) ? (SUBRESOURCES[root] as readonly string[]) : ["proxy"],
 });
 
-/** Source: InstallAuthFilter. */
+/** Formats the body of the kubelet's 403 response. Source: InstallAuthFilter. */
 export const forbidden = (user: string, { verb, subresources }: RequiredAccess): string =>
   `Forbidden (user=${user}, verb=${verb}, resource=nodes, subresource(s)=[${subresources.join(" ")}])\n`;

@@ -26,6 +26,7 @@ interface BoardParts {
 export function boardRoutes({ token, classroom, learners, enrolled, codes, url }: BoardParts): ControlRoutes {
   const { lab: initialLab, language } = classroom.round.lesson;
   let offeredLabs: Promise<readonly Lab[]> | undefined;
+
   /** Lists the built-in labs in course order, preceded by the teacher's custom lab if the class started with one. */
   function listOfferedLabs(): Promise<readonly Lab[]> {
     offeredLabs ??= builtInLabs().then((builtIn) =>
@@ -33,6 +34,7 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
     );
     return offeredLabs;
   }
+
   async function buildBoard(): Promise<Board> {
     const choices = (await listOfferedLabs()).map((lab) => ({
       id: labReference(lab),
@@ -57,6 +59,7 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
       })),
     };
   }
+
   return {
     "GET board": buildBoard,
     "GET board/results": (): ResultsFile => ({

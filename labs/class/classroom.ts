@@ -5,6 +5,7 @@ import type { Lab } from "../engine/format.js";
 import type { ClassRound, Enrollment } from "./enrollment.js";
 
 export interface Classroom {
+  /** The current lab and its round number. Each lab that the teacher starts begins a new round. */
   readonly round: ClassRound;
   /** Whether `startLab` or `retry` is in progress. */
   readonly isStarting: boolean;

@@ -26,14 +26,19 @@ export function createCodeGuard(now: () => number = () => performance.now()): Co
   const budgetOf = (address: string): Budget => (address === GLOBAL_KEY ? GLOBAL_BUDGET : ADDRESS_BUDGET);
   const waitMs = (address: string): number => {
     const { burst, refillMs } = budgetOf(address);
-    // An attempt needs one token. The bucket has one once it is within `burst - 1` refills of being full.
-    return Math.max(0, (refilledAt.get(address) ?? 0) - now() - (burst - 1) * refillMs);
+    const msUntilFull = (refilledAt.get(address) ?? 0) - now();
+    // An attempt needs one token. The first token arrives `burst - 1` refills before the bucket is full.
+    return Math.max(0, msUntilFull - (burst - 1) * refillMs);
   };
-  const takeToken = (address: string): void =>
-    void refilledAt.set(address, Math.max(refilledAt.get(address) ?? 0, now()) + budgetOf(address).refillMs);
+  const takeToken = (address: string): void => {
+    const fullAt = Math.max(refilledAt.get(address) ?? 0, now());
+    refilledAt.set(address, fullAt + budgetOf(address).refillMs);
+  };
+
   return {
     requiredWaitMs: (address) => Math.max(waitMs(GLOBAL_KEY), waitMs(address)),
     recordFailure(address) {
+      // Forget the buckets that are full again.
       for (const [key, time] of refilledAt) if (time <= now()) refilledAt.delete(key);
       takeToken(GLOBAL_KEY);
       takeToken(address);

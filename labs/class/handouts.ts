@@ -11,7 +11,9 @@ export function table(learners: readonly LearnerLinks[]): readonly string[] {
 }
 
 export interface Handouts {
+  /** The path of the file that lists all links. */
   readonly links: string;
+  /** The path of the folder with a kubeconfig for each learner. */
   readonly kubeconfigs: string;
 }
 

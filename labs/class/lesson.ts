@@ -39,9 +39,9 @@ interface LessonHooks extends Pick<LabSession, "home"> {
 }
 
 /**
- * Starts the lab if needed, and returns a function that loads the session. The loader takes only numbers from the
- * progress stored in the cluster, never the lab itself. Learners can edit that progress, and a lab of their choice
- * would run its commands on this machine.
+ * Starts the lab if needed, and returns a function that loads the session. That function takes only numbers from the
+ * progress stored in the cluster, and ignores which lab the progress names. Otherwise, a learner could edit the
+ * progress to choose a lab, whose commands would then run on this machine.
  */
 export async function openLesson(
   cluster: Cluster,
@@ -51,7 +51,8 @@ export async function openLesson(
 ): Promise<() => Promise<LabSession>> {
   const kubeconfig = path.join(folder, "kubeconfig");
   const files = path.join(folder, "files");
-  const api = await connect(kubeconfig, true);
+  const isInProcess = true;
+  const api = await connect(kubeconfig, isInProcess);
   const initialSession: LabSession = {
     api,
     lab,
@@ -59,6 +60,7 @@ export async function openLesson(
     home,
     progress: initialProgress(lab, files, language),
   };
+
   const savedProgress = await loadProgress(api).catch(() => undefined);
   if (!savedProgress) {
     if (lab.steps[0].before) await onPrepare();
@@ -66,6 +68,7 @@ export async function openLesson(
     await copyLabFiles(lab, files);
     await beginStep({ ...initialSession, desk: { ...initialSession.desk, schedule: preparing } }, 0);
   } else if (!(await hasStepSnapshot(api))) await snapshotStep(api);
+
   const waitUntilProgressSaved = keepProgress(cluster, api);
   return async () => {
     await waitUntilProgressSaved();

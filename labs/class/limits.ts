@@ -21,8 +21,8 @@ const HEAP_PER_LEARNER = 1.66 * MIB;
 /** The share of the heap that empty clusters may fill. The rest is for the learners' work and for garbage. */
 const USABLE_HEAP_SHARE = 0.8;
 /**
- * A class of up to this many learners may fill the whole heap, instead of only `USABLE_HEAP_SHARE`. `--learners` allows
- * the same number.
+ * A class of up to this many learners may fill the whole heap, instead of only `USABLE_HEAP_SHARE`. This is also the
+ * maximum value of `--learners`.
  */
 const ORDINARY_CLASS_SIZE = 200;
 
@@ -51,6 +51,11 @@ export function createCheckLimiter(): Limiter {
   const schedule = createLimiter(MAX_CONCURRENT_CHECKS);
   return (check) =>
     new Promise((resolve, reject) => {
-      void schedule(() => Promise.race([check().then(resolve, reject), sleep(MAX_SLOT_MS, undefined, { ref: false })]));
+      void schedule(() => {
+        // The caller waits for the check's result, even if the timeout has already freed the slot.
+        const finished = check().then(resolve, reject);
+        const slotTimeout = sleep(MAX_SLOT_MS, undefined, { ref: false });
+        return Promise.race([finished, slotTimeout]);
+      });
     });
 }

@@ -35,22 +35,23 @@ export async function assignPorts(
     throw new UserError(
       `port ${pagePort} is in use: this class may already be running. Otherwise choose another with --port (0 picks a free port)`,
     );
+
   const savedPortsById = new Map(roster?.ports.map(({ id, port }) => [id, port]));
+  if (pagePort === 0) return { pages: 0, clusters: learners.map(({ id }) => savedPortsById.get(id) ?? 0) };
+
   const reservedPorts = new Set(savedPortsById.values());
   const clusters: number[] = [];
   let nextPort = pagePort + 1;
   for (const { id } of learners) {
-    // For a new learner, skip the ports that are reserved or in use.
-    while (
-      pagePort !== 0 &&
-      !savedPortsById.has(id) &&
-      (reservedPorts.has(nextPort) || !(await isFree(host, nextPort)))
-    )
-      nextPort++;
+    const savedPort = savedPortsById.get(id);
+    const isNewLearner = savedPort === undefined;
+    if (isNewLearner) {
+      while (reservedPorts.has(nextPort) || !(await isFree(host, nextPort))) nextPort++;
+    }
     if (nextPort > MAX_PORT)
       throw new UserError(`there are not enough free ports above ${pagePort}: choose a lower --port`);
-    const takeNextPort = (): number => (pagePort === 0 ? 0 : nextPort++);
-    clusters.push(savedPortsById.get(id) ?? takeNextPort());
+    clusters.push(savedPort ?? nextPort);
+    if (isNewLearner) nextPort++;
   }
   return { pages: pagePort, clusters };
 }

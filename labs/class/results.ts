@@ -9,21 +9,25 @@ const MONTH =
 
 /** Patterns for cells that a spreadsheet would convert or evaluate, even in quotes. */
 const NOT_TEXT = [
-  // formulas and error values; importers may first strip white space and invisible characters
+  // Formulas and error values. Leading whitespace and invisible characters also match, because a spreadsheet may strip
+  // them on import.
   /^[\s\p{C}=+\-−@#]/u,
-  // numbers, amounts, dates and times
+  // Numbers, amounts, dates and times: a digit with no letter before it.
   /^\P{L}*\p{Nd}/u,
+  // Dates and times that start with a month name, or with the Korean word for AM or PM.
   new RegExp(`^(?:${MONTH}|오전|오후)[\\s.,/-]*\\d`, "i"),
   /^(?:true|false)\s*$/i,
 ];
 
 /**
  * Prefixes an apostrophe to text that a spreadsheet would convert or evaluate. The CSV library's `escape_formulas` is
- * not enough: it checks only the first character, and only for formulas. NFKC turns full-width signs and digits into
- * ASCII.
+ * not enough: it checks only the first character, and only for formulas.
  */
-const escapeCell = (text: string): string =>
-  NOT_TEXT.some((pattern) => pattern.test(text.normalize("NFKC"))) ? `'${text}` : text;
+function escapeCell(text: string): string {
+  // NFKC turns full-width signs and digits into ASCII.
+  const normalized = text.normalize("NFKC");
+  return NOT_TEXT.some((pattern) => pattern.test(normalized)) ? `'${text}` : text;
+}
 
 function statusOf(record: LabRecord): "finished" | "unfinished" | "notStarted" {
   const { lab, hasCome, exam } = record;

@@ -28,8 +28,8 @@ export { SimulatedServiceError, WebhookConfigError, WebhookError } from "./error
 type ServiceAddress = Pick<ConnectionPeer, "host" | "port" | "connect">;
 
 /**
- * Resolves a Service to its backend. Throws upstream's error if there is none, or SimulatedServiceError if its pods are
- * only simulated. `connect` can reject with the same errors.
+ * Resolves a Service to its backend. Throws upstream's error if there is no backend, or SimulatedServiceError if the
+ * Service's pods are only simulated. The result's `connect` method can reject with the same errors.
  */
 export type FindService = (namespace: string, name: string, port: number) => ServiceAddress;
 
@@ -42,6 +42,7 @@ export interface WebhookClient {
   close(): void;
 }
 
+const REDIRECT_CODES = [301, 302, 303, 307, 308];
 /** The maximum number of requests in one chain of redirects. */
 const MAX_REQUESTS = 10;
 const MAX_RETRIES = 10;
@@ -72,7 +73,8 @@ export function createWebhookClient(
       const { service } = to;
       const request = new RetryingWebhookRequest(transports, trust, location, body, deadline);
       try {
-        return await request.send(service && findService(service.namespace, service.name, service.port ?? 443));
+        const serviceAddress = service && findService(service.namespace, service.name, service.port ?? 443);
+        return await request.send(serviceAddress);
       } catch (error) {
         if (error instanceof WebhookError && !(error instanceof SimulatedServiceError)) throw error;
         const message = `Post "${request.lastUrl}": ${publicMessage(error)}`;
@@ -128,14 +130,11 @@ class RetryingWebhookRequest {
       const to = this.resolvePeer(location);
       const isService = serviceAddress !== undefined && host === this.initialUrl.host;
       if (this.transports.servicesOnly && !isService) throw unreachable(to.host, to.port);
-      const response = await this.exchange({
-        ...call,
-        host,
-        path,
-        ...(isService ? { peer: { ...to, ...serviceAddress } } : this.applyProxy(to, location)),
-      });
+      const route = isService ? { peer: { ...to, ...serviceAddress } } : this.applyProxy(to, location);
+      const response = await this.exchange({ ...call, host, path, ...route });
+
       const { code, headers } = response;
-      if (![301, 302, 303, 307, 308].includes(code) || headers.location === undefined) return response;
+      if (!REDIRECT_CODES.includes(code) || headers.location === undefined) return response;
       if (requests === MAX_REQUESTS) {
         this.lastUrl = headers.location;
         throw new Error(`stopped after ${MAX_REQUESTS} redirects`);
@@ -161,11 +160,12 @@ class RetryingWebhookRequest {
       throw new Error(`unsupported protocol scheme ${JSON.stringify(protocol.slice(0, -1))}`);
     // Split off an optional ":port", then remove the brackets of an IPv6 address.
     const [, name = "", port] = /^(.*?)(?::(\d*))?$/.exec(host) ?? [];
-    const to = { host: name.replace(/^\[|\]$/g, ""), port: Number(port || (protocol === "https:" ? 443 : 80)) };
+    const defaultPort = protocol === "https:" ? 443 : 80;
+    const to = { host: name.replace(/^\[|\]$/g, ""), port: Number(port || defaultPort) };
     return protocol === "https:" ? { ...to, name: to.host, trust: this.trust } : to;
   }
 
-  /** Adds the proxy, if the environment has one. */
+  /** Returns the fields of a call that route it to `to`, through a proxy if the environment configures one. */
   private applyProxy(to: ConnectionPeer, location: UrlParts): Pick<WebhookCall, "peer"> & Partial<WebhookCall> {
     const target: Target = { host: to.host, port: to.port, protocol: to.name === undefined ? "http:" : "https:" };
     const proxy = this.transports.findProxy(target);
@@ -175,6 +175,7 @@ class RetryingWebhookRequest {
         dial({ host, port, ...(isSecure && { name: host, trust: this.trust }) }),
       );
     const peer = { ...to, proxy, connect };
+    // A proxy that forwards requests, instead of opening a tunnel, needs the full URL in the request line.
     return isForwarded(proxy, target) ? { peer, path: formatUrl(location), headers: proxyHeaders(proxy) } : { peer };
   }
 
@@ -188,7 +189,8 @@ class RetryingWebhookRequest {
 /** Returns the body of a successful response (101, or 200 to 206). Throws for other codes, and for an empty body. */
 function bodyOrThrow({ code, headers, text }: WebhookReply): string {
   const type = headers["content-type"];
-  if (code !== 101 && (code < 200 || code > 206)) throw new WebhookError(responseErrorText(code, type, text));
+  const isSuccess = code === 101 || (code >= 200 && code <= 206);
+  if (!isSuccess) throw new WebhookError(responseErrorText(code, type, text));
   if (text === "")
     throw new WebhookError(
       `0-length response with status code: ${code} and content type: ${type || HEADERS["content-type"]}`,

@@ -12,6 +12,7 @@ export interface ConnectionPeer {
   readonly port: number;
   /** The name to verify in the server's certificate, which may differ from `host`. Undefined disables TLS. */
   readonly name?: string;
+  /** The CAs to verify the server's certificate with. */
   readonly trust?: WebhookTrust;
   /** The proxy for the connection. */
   readonly proxy?: URL;
@@ -33,6 +34,7 @@ export class WebhookAgent extends Agent {
     super({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE_SOCKETS });
   }
 
+  /** Returns the key of the connection pool. Only requests with the same key share connections. */
   override getName(options?: ClientRequestArgs): string {
     const { host, port, name, trust, proxy } = peerOf(options);
     return `${host} ${port} ${name} ${trust?.id} ${proxy?.href}`;
@@ -77,6 +79,8 @@ export async function dial(
       resolve(socket);
     };
     const onError = (error: Error): void => fail(goError(error, host, socketAddresses));
+
+    // This timer first limits the time to connect. `onConnected` replaces it with a timer for the TLS handshake.
     let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_MS);
     const useTls = name !== undefined && trust !== undefined;
     const to = customSocket ? { socket: customSocket } : { host, port };
@@ -89,6 +93,7 @@ export async function dial(
       if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
       else onReady();
     };
+
     // Close the socket when the pod's server ends it, so that it leaves the keep-alive pool.
     socket.allowHalfOpen = false;
     socket.on("error", onError);

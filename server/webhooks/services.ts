@@ -30,7 +30,7 @@ export interface ServiceRouting {
    * network.
    */
   readonly isClosed?: boolean;
-  /** Connects to running pods; undefined when no pods run. */
+  /** Returns the runtime that connects to running pods, or undefined if the cluster runs no pods. */
   pods?(): Pick<StreamingRuntime, "connect"> | undefined;
 }
 
@@ -55,6 +55,7 @@ export function findServiceProgram(
 interface ResolvedService {
   /** The cluster IP, or the external name. */
   readonly host: string;
+  /** Whether the Service's type is ExternalName. */
   readonly isExternal: boolean;
   readonly annotations: Readonly<Record<string, string>>;
 }
@@ -82,39 +83,46 @@ export function createServiceResolver(
 ): FindService {
   return (namespace, name, port) => {
     const { host, isExternal, annotations } = resolveService(store, namespace, name, port);
-    // With `isClosed`, the served-at annotation is ignored.
+    // A cluster that must not reach the host's network ignores the served-at annotation.
     const program = findServiceProgram(programs, namespace, name, port, isClosed ? {} : annotations);
     if (program) return program;
     if (isExternal && isClosed) throw unreachable(host, port);
     if (isExternal) return { host, port };
+
+    if (!hasReadyEndpoint(store, namespace, name)) throw new GoDialError(dialErrorMessage("ECONNREFUSED", host, port));
     const noBackendError = (): Error => {
-      const refusedMessage = goError(connectionError("ECONNREFUSED", host, port), host, "");
+      const refusedMessage = dialErrorMessage("ECONNREFUSED", host, port);
       return strict
         ? new GoDialError(refusedMessage)
         : new SimulatedServiceError(refusedMessage, simulatedWarning(`${name}.${namespace}`));
     };
-    if (!hasReadyEndpoint(store, namespace, name))
-      throw new GoDialError(goError(connectionError("ECONNREFUSED", host, port), host, ""));
     const podRuntime = pods?.();
     if (!podRuntime) throw noBackendError();
-    const connect = async (): Promise<Duplex> => {
-      const connection = await podRuntime.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
-        // EHOSTUNREACH means that the endpoint is not a pod, so it represents a server outside the cluster.
-        throw code === "EHOSTUNREACH"
-          ? noBackendError()
-          : new GoDialError(goError(connectionError(code, host, port), host, ""));
-      });
-      if (!connection.isSimulated) return connection;
-      connection.destroy();
-      throw noBackendError();
-    };
-    return { host, port, connect };
+    return { host, port, connect: () => connectToPod(podRuntime, host, port, noBackendError) };
   };
 }
 
-/** Builds an error like the one that Node reports for a failed connection. */
-const connectionError = (code: string | undefined, address: string, port: number): NodeJS.ErrnoException =>
-  Object.assign(new Error(code), { code, syscall: "connect", address, port });
+/** Connects to a pod behind a cluster IP. Throws `noBackendError()` if the server there is only simulated. */
+async function connectToPod(
+  podRuntime: Pick<StreamingRuntime, "connect">,
+  host: string,
+  port: number,
+  noBackendError: () => Error,
+): Promise<Duplex> {
+  const connection = await podRuntime.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
+    // EHOSTUNREACH means that the endpoint is not a pod, so it represents a server outside the cluster.
+    throw code === "EHOSTUNREACH" ? noBackendError() : new GoDialError(dialErrorMessage(code, host, port));
+  });
+  if (!connection.isSimulated) return connection;
+  connection.destroy();
+  throw noBackendError();
+}
+
+/** Returns Go's message for a connection that failed with the Node error code `code`. */
+function dialErrorMessage(code: string | undefined, address: string, port: number): string {
+  const nodeError = Object.assign(new Error(code), { code, syscall: "connect", address, port });
+  return goError(nodeError, address, "");
+}
 
 function parseServedAt(name: string, text: string | undefined): ProgramAddress | undefined {
   if (text === undefined) return undefined;

@@ -13,6 +13,7 @@ export interface WebhookTrust {
   /** A unique ID, so that pooled connections are not shared between different trust settings. */
   readonly id: number;
   readonly context: SecureContext;
+  /** The certificates of the caBundle. Empty if the system's CAs are used. */
   readonly bundle: readonly X509Certificate[];
   /** Whether every certificate is accepted. */
   readonly skipVerify?: boolean;
@@ -34,24 +35,27 @@ function splitPemCertificates(pem: string): readonly string[] {
   return found;
 }
 
-/** The number of cached CA bundles, which exceeds a typical cluster's webhook count. */
+/** The maximum number of cached CA bundles. A typical cluster has fewer webhooks than this. */
 const MAX_CACHED = 200;
 
 /** Caches a TLS context per CA bundle, because loading the system CAs takes several milliseconds. */
 export class TrustCache {
   readonly #cache = new Map<string, WebhookTrust>();
-  #next = 0;
+  #nextId = 0;
 
   constructor(private readonly identity?: () => ClientIdentity | undefined) {}
 
-  /** Returns the trust settings for a CA bundle. Throws WebhookConfigError if it contains no certificates. */
+  /**
+   * Returns the trust settings for a base64-encoded CA bundle, or for the system's CAs if `caBundle` is empty. Throws
+   * WebhookConfigError if the bundle contains no certificates.
+   */
   forBundle(caBundle = "", skipVerify = false): WebhookTrust {
     const cached = this.#cache.get(caBundle);
     if (cached?.skipVerify === skipVerify) return cached;
     const certificates =
       caBundle === "" ? undefined : splitPemCertificates(Buffer.from(caBundle, "base64").toString("latin1"));
     const trust = {
-      id: this.#next++,
+      id: this.#nextId++,
       // Go trusts every certificate in the bundle, even one that is not a CA. `allowPartialTrustChain` makes Node do so
       // too.
       context: createSecureContext({
@@ -83,6 +87,7 @@ export function verifyServerCertificate(
   const error =
     validateValidityPeriod(certificate, now) ?? verifyHostname(host, subjectaltname, String(subject.CN ?? ""));
   if (error !== undefined || socket.authorized) return error;
+
   const reason = String(socket.authorizationError);
   // If a certificate has the same subject as its CA, OpenSSL rejects it as self-signed, while Go checks the signature.
   // Knative issues such certificates.
@@ -119,17 +124,20 @@ const SIGNATURE_ERRORS_BY_KEY_TYPE: Readonly<Record<string, string>> = {
   ed25519: "x509: Ed25519 verification failure",
 };
 
+/** Returns Go's reason why `authority` cannot vouch for `certificate`, or undefined if it can. */
+function authorityError(authority: X509Certificate, certificate: X509Certificate, now: Date): string | undefined {
+  if (!authority.ca) return "x509: invalid signature: parent certificate cannot sign this kind of certificate";
+  if (certificate.verify(authority.publicKey)) return validateValidityPeriod(authority, now);
+  return SIGNATURE_ERRORS_BY_KEY_TYPE[authority.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error";
+}
+
 /** Returns Go's hint for a CA with the right name but the wrong key, which indicates an outdated caBundle. */
 function wrongAuthorityHint(certificate: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
   const candidate = bundle.find(({ subject }) => subject === certificate.issuer);
   if (!candidate) return "";
-  let reason: string;
-  if (!candidate.ca) reason = "x509: invalid signature: parent certificate cannot sign this kind of certificate";
-  else if (certificate.verify(candidate.publicKey)) reason = validateValidityPeriod(candidate, now) ?? "";
-  else
-    reason =
-      SIGNATURE_ERRORS_BY_KEY_TYPE[candidate.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error";
-  if (reason === "") return "";
+  const reason = authorityError(candidate, certificate, now);
+  if (reason === undefined) return "";
+  // The CA is named by its common name or its organization, whichever comes first in the subject.
   const name = /^(?:CN|O)=(.*)$/m.exec(candidate.subject)?.[1] ?? "";
   return ` (possibly because of ${quote(reason)} while trying to verify candidate authority certificate ${quote(name)})`;
 }

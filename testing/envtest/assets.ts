@@ -25,6 +25,7 @@ export async function writeAssets(folder: string, { main, warn, ...settings }: A
     throw new UserError(
       `${foreignFile} already exists and was not created by mockube: choose another folder, or delete it first`,
     );
+
   const paths = { node: process.execPath, main };
   const kubectl = findKubectl(process.env.PATH);
   if (!kubectl) warn("there is no kubectl on the PATH: suites that call it will fail");
@@ -34,6 +35,7 @@ export async function writeAssets(folder: string, { main, warn, ...settings }: A
   } catch (error) {
     warn(`no suite can run: ${(error as Error).message}`);
   }
+
   await Promise.all([
     writeProgram(folder, "kube-apiserver", serverScript("kube-apiserver", paths, settings)),
     writeProgram(folder, "etcd", serverScript("etcd", paths)),
@@ -63,6 +65,7 @@ function isRealExecutable(file: string): boolean {
   }
 }
 
+/** Reads the start of a file, which is enough to recognize one of mockube's scripts. */
 function readHead(file: string): string {
   const descriptor = openSync(file, "r");
   try {

@@ -17,7 +17,7 @@ export interface Etcd {
   close(): void;
 }
 
-/** Returns the last value of a flag, in any of the forms that Go accepts. */
+/** Returns the last value of a flag. As in Go, the flag has one or two dashes, and its value follows `=` or a space. */
 function flagValue(args: readonly string[], name: string, defaultValue: string): string {
   let value = defaultValue;
   args.forEach((arg, index) => {
@@ -54,6 +54,8 @@ export async function beginEtcd(args: readonly string[], printError: (line: stri
 async function startEtcd(args: readonly string[]): Promise<Etcd> {
   const url = new URL(flagValue(args, "listen-client-urls", "http://localhost:2379").split(",")[0]);
   if (url.protocol !== "http:") throw new Error(`TLS is not supported, so it cannot listen at ${url}`);
+
+  // Connections are queued until `onApiServer` replaces this handler.
   const waiting: Socket[] = [];
   let serve = (connection: Socket): void => void waiting.push(connection);
   const server = createServer((request, response) => {
@@ -68,8 +70,10 @@ async function startEtcd(args: readonly string[]): Promise<Etcd> {
     connection.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${PROTOCOL}\r\n\r\n`);
     serve(connection);
   });
+
+  const hostWithoutBrackets = url.hostname.replace(/^\[(.*)\]$/, "$1");
   await new Promise<void>((resolve, reject) => {
-    server.once("error", reject).listen(Number(url.port || 80), url.hostname.replace(/^\[(.*)\]$/, "$1"), resolve);
+    server.once("error", reject).listen(Number(url.port || 80), hostWithoutBrackets, resolve);
   });
   return {
     dataDir: path.resolve(flagValue(args, "data-dir", "default.etcd")),

@@ -6,7 +6,8 @@ const pad2 = (n: number): string => String(n).padStart(2, "0");
  */
 export function klogLine(severity: "I" | "W" | "E", location: string, text: string, now = new Date()): string {
   const day = pad2(now.getMonth() + 1) + pad2(now.getDate());
-  const time = `${pad2(now.getHours())}:${pad2(now.getMinutes())}:${pad2(now.getSeconds())}.${String(now.getMilliseconds()).padStart(3, "0")}000`;
+  const microseconds = String(now.getMilliseconds() * 1000).padStart(6, "0");
+  const time = `${pad2(now.getHours())}:${pad2(now.getMinutes())}:${pad2(now.getSeconds())}.${microseconds}`;
   return `${severity}${day} ${time} ${String(process.pid).padStart(7)} ${location}] ${text}`;
 }
 

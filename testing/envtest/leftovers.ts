@@ -15,8 +15,10 @@ export async function removeLeftovers(folders: Iterable<string>): Promise<void> 
   const temporary = await realpath(os.tmpdir());
   for (const folder of new Set(folders)) {
     const realPath = await realpath(folder).catch(() => undefined);
+    if (!realPath) continue;
+    const wasCreatedByEnvtest = path.dirname(realPath) === temporary && ENVTEST_FOLDER.test(path.basename(realPath));
+    if (!wasCreatedByEnvtest) continue;
     // Retry, because another process may still be writing to the folder.
-    if (realPath && path.dirname(realPath) === temporary && ENVTEST_FOLDER.test(path.basename(realPath)))
-      await rm(realPath, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
+    await rm(realPath, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
   }
 }

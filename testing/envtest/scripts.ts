@@ -43,12 +43,6 @@ Flags:
 };
 
 /**
- * The start of a shell loop that looks for `--help` among the arguments. `serverScript` closes its `case` and `for`.
- */
-const HELP_CHECK = `for word in "$@"; do
-  case $word in --help | -help | -h)`;
-
-/**
  * Returns the shell code that runs mockube. It uses the recorded paths of Node and mockube, or the PATH if one of them
  * has moved.
  */
@@ -77,7 +71,8 @@ export const serverScript = (
   paths: ScriptPaths,
   { kubernetesVersion = "", latencyMs = 0 }: EnvtestSettings = {},
 ): string => `${HEADER}
-${HELP_CHECK}
+for word in "$@"; do
+  case $word in --help | -help | -h)
     cat << 'END_OF_HELP'
 ${HELP[name]}END_OF_HELP
     exit 0

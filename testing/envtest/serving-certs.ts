@@ -51,8 +51,8 @@ async function hasNoConcurrentEnvtest(
 }
 
 /**
- * Finds the webhook certificate folder of an exited envtest that read the default namespace at time `namespaceReadAt`. Returns
- * nothing if the folder could belong to another envtest.
+ * Finds the webhook certificate folder of an envtest that has exited. `namespaceReadAt` is when that envtest read the
+ * `default` namespace. Returns an empty list if the folder could belong to another envtest.
  */
 export async function findServingCertFolders(
   namespaceReadAt: number,
@@ -65,13 +65,13 @@ export async function findServingCertFolders(
   const modificationTimes = await Promise.all(
     folders.map(async (folder) => (await stat(folder).catch(() => undefined))?.mtimeMs ?? 0),
   );
-  const candidates = folders.filter(
-    (_, at) =>
-      modificationTimes[at] >= namespaceReadAt - LAG_MS && modificationTimes[at] <= namespaceReadAt + MAX_DELAY_MS,
-  );
+  const isInExpectedPeriod = (time: number): boolean =>
+    time >= namespaceReadAt - LAG_MS && time <= namespaceReadAt + MAX_DELAY_MS;
+  const candidates = folders.filter((_, i) => isInExpectedPeriod(modificationTimes[i]));
+
   // A single candidate is taken to be ours if our envtest lived long enough to create its folder.
   const isUnambiguous = candidates.length === 1 && now - namespaceReadAt >= TYPICAL_DELAY_MS;
-  return isUnambiguous || (await hasNoConcurrentEnvtest(namespaceReadAt, new Set(knownFolders), tempDir, names))
-    ? candidates
-    : [];
+  if (isUnambiguous) return candidates;
+  const wasOnlyEnvtest = await hasNoConcurrentEnvtest(namespaceReadAt, new Set(knownFolders), tempDir, names);
+  return wasOnlyEnvtest ? candidates : [];
 }

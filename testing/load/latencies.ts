@@ -1,6 +1,6 @@
-/** A latency histogram with buckets 2% apart, so that memory use does not grow with the length of a run. */
 const LOG_BUCKET_RATIO = Math.log(1.02);
 
+/** A latency histogram with buckets 2% apart, so that memory use does not grow with the length of a run. */
 export class Latencies {
   /** The number of samples in each bucket. Bucket n holds the latencies near 1.02^n milliseconds. */
   private readonly counts = new Map<number, number>();

@@ -30,7 +30,7 @@ async function* readText(file: string): AsyncGenerator<string, void> {
   const stream = createReadStream(file);
   try {
     const raw = await peek(stream);
-    // The callback can ignore errors, because reading the last stream throws them.
+    // The callback of `pipeline` can ignore errors, because they are also thrown when the gunzip stream is read.
     const { head, chunks } =
       compressionOf(raw.head) === "gzip" ? await peek(pipeline(raw.chunks, createGunzip(), () => {})) : raw;
     assertText(head, file);
@@ -56,6 +56,7 @@ export async function* readLines(file: string, signal: AbortSignal): AsyncGenera
     const parts = (afterCarriageReturn ? text.replace(/^\n/, "") : text).split(/\r\n?|\n/);
     afterCarriageReturn = text.endsWith("\r");
     for (const [i, part] of parts.entries()) {
+      // The first part continues the current line. Each later part follows a line break.
       if (i > 0) {
         yield line;
         line = "";

@@ -31,14 +31,10 @@ export async function listOwnedObjects(
   resources: readonly ResourceDescription[],
 ): Promise<OwnedObject[]> {
   const objects: OwnedObject[] = [];
-  for (const resource of [
-    NAMESPACES,
-    ...resources.filter(({ namespaced, name }) => !namespaced && name !== NAMESPACES.name),
-  ]) {
-    const { code, body } = await api.ask(
-      "GET",
-      `${collectionPath(resource)}?labelSelector=${encodeURIComponent(`${LOAD_LABEL}=${name}`)}`,
-    );
+  const otherClusterScoped = resources.filter((resource) => !resource.namespaced && resource.name !== NAMESPACES.name);
+  const labelSelector = encodeURIComponent(`${LOAD_LABEL}=${name}`);
+  for (const resource of [NAMESPACES, ...otherClusterScoped]) {
+    const { code, body } = await api.ask("GET", `${collectionPath(resource)}?labelSelector=${labelSelector}`);
     if (code !== 200) throw new UserError(body.message);
     for (const { metadata } of body.items ?? [])
       objects.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
@@ -46,7 +42,10 @@ export async function listOwnedObjects(
   return objects;
 }
 
-/** Deletes the objects and waits until they are gone. Objects that were recreated under the same name are kept. */
+/**
+ * Deletes the objects, waits until they are gone, and returns how many were deleted. Objects that were recreated under
+ * the same name are kept.
+ */
 export async function removeOwned(
   api: ClusterApi,
   owned: readonly OwnedObject[],
@@ -64,6 +63,7 @@ export async function removeOwned(
     if (code < 300) terminating.push(object);
     else if (code !== 404 && code !== 409) throw new UserError(body.message);
   }
+
   for (const { path, uid } of terminating) {
     while (!signal.aborted) {
       const { code, body } = await api.ask("GET", path);
@@ -77,7 +77,7 @@ export async function removeOwned(
 /** How long to wait for a new namespace's default ServiceAccount, which pods need. Some clusters never create it. */
 const SERVICE_ACCOUNT_TIMEOUT_MS = 5000;
 
-/** Creates a namespace, and waits until it accepts pods. Undefined if it already exists. */
+/** Creates a namespace, and waits until it accepts pods. Returns undefined if the namespace already exists. */
 export async function createNamespace(api: ClusterApi, name: string, load: string): Promise<OwnedObject | undefined> {
   const { code, body } = await api.ask("POST", collectionPath(NAMESPACES), {
     apiVersion: "v1",
@@ -86,12 +86,13 @@ export async function createNamespace(api: ClusterApi, name: string, load: strin
   });
   if (code === 409) return undefined;
   if (code >= 300) throw new UserError(body.message);
+
   const path = `${collectionPath(NAMESPACES)}/${name}`;
   const startedAt = performance.now();
-  while (
-    performance.now() - startedAt < SERVICE_ACCOUNT_TIMEOUT_MS &&
-    (await api.ask("GET", `${path}/serviceaccounts/default`)).code === 404
-  )
+  while (performance.now() - startedAt < SERVICE_ACCOUNT_TIMEOUT_MS) {
+    const serviceAccountResponse = await api.ask("GET", `${path}/serviceaccounts/default`);
+    if (serviceAccountResponse.code !== 404) break;
     await sleep(50);
+  }
   return { path, uid: body.metadata.uid };
 }

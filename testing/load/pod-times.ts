@@ -24,7 +24,7 @@ export class PodTimes {
       pod.isScheduled = true;
       this.scheduled.add(now - pod.since);
     }
-    // a short Job may have ended before the watcher saw it run
+    // Count Succeeded too, because a short Job's pod can finish before the watch has reported it as Running.
     const hasRun = status?.phase === "Running" || status?.phase === "Succeeded";
     if (hasRun) this.running.add(now - pod.since);
     if (hasRun || type === "DELETED" || status?.phase === "Failed") this.pending.delete(uid);

@@ -28,10 +28,12 @@ export async function watchPods(
   let lastEventAt = performance.now();
   let isOpen = true;
   let close = (): void => {};
+
   const currentVersion = async (): Promise<string | undefined> => {
     const { code, body } = await api.ask("GET", `${PODS}?limit=1`);
     return code === 200 ? body.metadata.resourceVersion : undefined;
   };
+
   /**
    * Watches from a resourceVersion until the watch ends. Returns the last version seen, or undefined after an error
    * such as an expired version.
@@ -50,13 +52,18 @@ export async function watchPods(
     }
     return version;
   };
+
   const watch = async (from: string): Promise<void> => {
+    let version: string | undefined = from;
     // Reconnect in a loop, because servers time out watches and may restart.
-    for (let version: string | undefined = from; isOpen; ) {
-      version = await (version === undefined ? currentVersion() : watchFrom(version)).catch(() => undefined);
+    while (isOpen) {
+      // After an error, the version is unknown. Fetch the current one before watching again.
+      const nextVersion: Promise<string | undefined> = version === undefined ? currentVersion() : watchFrom(version);
+      version = await nextVersion.catch(() => undefined);
       if (version === undefined && isOpen) await sleep(RETRY_MS, undefined, { ref: false });
     }
   };
+
   const initialVersion = await currentVersion();
   if (initialVersion === undefined) return undefined;
   void watch(initialVersion);
@@ -64,8 +71,10 @@ export async function watchPods(
     times,
     async settled(signal) {
       const startedAt = performance.now();
-      const isSettled = (): boolean =>
-        performance.now() - Math.max(lastEventAt, startedAt) > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
+      const isSettled = (): boolean => {
+        const msWithoutEvents = performance.now() - Math.max(lastEventAt, startedAt);
+        return msWithoutEvents > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
+      };
       while (!signal.aborted && !isSettled()) await sleep(100, undefined, { signal }).catch(() => {});
     },
     close() {

@@ -53,7 +53,7 @@ export function toLoadRequest(
   }
   const text = jsonText(body).text;
   if (verb === "create") return { ...common, method: "POST", path: collection, type: "application/json", body: text };
-  // custom resources do not support strategic merge patch
+  // Custom resources do not support strategic merge patch.
   const type = verb === "scale" || !isBuiltIn(objects.apiVersion) ? MERGE_PATCH : STRATEGIC_PATCH;
   return { ...common, method: "PATCH", path: verb === "scale" ? `${object}/scale` : object, type, body: text };
 }

@@ -23,12 +23,16 @@ function compilePlaceholder(expression: string): ((index: number, random: Random
   const [, from, to] = /^(\d{1,15})\.\.(\d{1,15})$/.exec(expression) ?? [];
   if (from !== undefined && Number(from) <= Number(to))
     return (_, random) => randomInteger(random, Number(from), Number(to));
+
   const choices = expression.split("|").map((word) => word.trim());
   // Quotes, `$`, parentheses or a leading dot indicate a Go template pipeline instead of a list of choices.
   if (choices.length > 1 && choices.every((word) => /^\w[^"'`$()]*$/.test(word)))
     return (_, random) => choices[randomInteger(random, 0, choices.length - 1)];
+
   // A reversed range or a single word is a mistake, except for the Go template keywords `else` and `end`.
-  if (from !== undefined || (/^\w*$/.test(expression) && !["else", "end"].includes(expression)))
+  const isReversedRange = from !== undefined;
+  const isUnknownWord = /^\w*$/.test(expression) && !["else", "end"].includes(expression);
+  if (isReversedRange || isUnknownWord)
     throw new Error(`{{${expression}}} is not a valid placeholder: use {{index}}, {{1..5}} or {{small|large}}`);
   return undefined;
 }
@@ -39,6 +43,7 @@ function compileString(text: string): Filler {
     fill: compilePlaceholder(expression),
   }));
   if (fillers.every(({ fill }) => !fill)) return () => text;
+
   const [{ whole, fill: fillFirst }] = fillers;
   if (whole === text)
     return (index, random) => {
@@ -46,13 +51,16 @@ function compileString(text: string): Filler {
       // A string that is just one placeholder can become a number, as fields such as `replicas` require.
       return typeof value === "string" && isNumber(value) ? Number(value) : value;
     };
-  // The literal text around the placeholders. `reduce` starts at part 1, and placeholder i - 1 comes before part i.
-  const parts = text.split(/\{\{.*?\}\}/);
-  return (index, random) =>
-    parts.reduce((before, part, i) => {
-      const { whole, fill } = fillers[i - 1];
-      return `${before}${fill ? fill(index, random) : whole}${part}`;
-    });
+
+  const [leadingText, ...textsAfterPlaceholders] = text.split(/\{\{.*?\}\}/);
+  return (index, random) => {
+    let result = leadingText;
+    for (let i = 0; i < textsAfterPlaceholders.length; i++) {
+      const { whole, fill } = fillers[i];
+      result += `${fill ? fill(index, random) : whole}${textsAfterPlaceholders[i]}`;
+    }
+    return result;
+  };
 }
 
 /** Compiles a template. Values without placeholders are shared between the generated objects. */

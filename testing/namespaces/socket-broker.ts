@@ -7,8 +7,8 @@ import type { Server, Socket } from "node:net";
 import type { NamespaceTools } from "./tools.js";
 
 /**
- * The helper's source, for `node -e`. It must close servers after passing them on, or it would keep accepting
- * connections. It must not read from sockets.
+ * The source code of the helper process, for `node -e`. The helper must close each server after passing it to mockube,
+ * or the helper would keep accepting connections itself. It must also never read from a socket.
  */
 const SCRIPT = `
 const { connect, createServer } = require("node:net");
@@ -35,7 +35,7 @@ interface BrokerResponse {
   readonly code?: string;
 }
 
-/** The default address is 127.0.0.1. Methods reject with system errors. */
+/** Opens sockets in the network namespace. `address` defaults to 127.0.0.1. The methods reject with system errors. */
 export interface SocketBroker {
   listen(port: number, address?: string): Promise<Server>;
   /** Opens a UDP port. */
@@ -58,6 +58,7 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
     clearTimeout(idleTimer);
     for (const settle of pendingRequests.values()) settle({ code: "ECONNABORTED" });
   }
+
   function start(): ChildProcess {
     const helper = spawn(
       nsenter,
@@ -71,9 +72,12 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
     );
     helper.on("message", ({ id, code }: BrokerResponse, handle) => pendingRequests.get(id)?.({ code }, handle));
     helper.on("error", () => {});
-    helper.on("close", () => child === helper && close());
+    helper.on("close", () => {
+      if (child === helper) close();
+    });
     return helper;
   }
+
   /** Creates a method that requests a socket from the helper process. */
   const request =
     <T>(what: "listen" | "bind" | "connect") =>

@@ -2,7 +2,7 @@
 import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
 
-/** Adds the sbin folders, which are not on every user's PATH. */
+/** The PATH in which the tools are searched. It includes the sbin folders, which are not on every user's PATH. */
 export const TOOL_PATH = [process.env.PATH, "/usr/sbin", "/sbin"].join(":");
 const ALWAYS_NEEDED = ["nsenter", "unshare", "mount", "pivot_root"] as const;
 

@@ -1,8 +1,11 @@
 /** Quotes a word for the platform's shell if it needs it. */
 export function quote(word: string, platform = process.platform): string {
-  if (platform !== "win32") return /^[\w@%+=:,./~-]+$/.test(word) && !word.startsWith("~") ? word : posixQuote(word);
+  if (platform !== "win32") {
+    const isSafeUnquoted = /^[\w@%+=:,./~-]+$/.test(word) && !word.startsWith("~");
+    return isSafeUnquoted ? word : posixQuote(word);
+  }
   if (/^[\w:./-]+$/.test(word)) return word;
-  // double quotes work in PowerShell, cmd.exe and Git Bash, unless they contain a variable
+  // Double quotes work in PowerShell, cmd.exe and Git Bash alike, unless the word contains `"`, `$` or a backtick.
   return /["$`]/.test(word) ? powerShellQuote(word) : `"${word}"`;
 }
 

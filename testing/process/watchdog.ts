@@ -29,15 +29,16 @@ kill -s KILL -- $group $pids
  */
 export function withWatchdog<T extends ChildProcess>(start: () => T, { isGroupLeader = false } = {}): T {
   if (process.platform === "win32") return start();
-  // detached, so that a signal to mockube's process group does not reach it
+  // Detach the watchdog, so that a signal to mockube's process group does not reach it.
   const watchdog = spawn("/bin/sh", ["-c", SCRIPT, "mockube-watchdog"], {
     cwd: "/",
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
   });
-  // without a shell, as in a distroless image, the process runs unguarded
+  // If there is no shell, as in a distroless image, ignore the error and run the process without a watchdog.
   watchdog.on("error", () => {}).unref();
   watchdog.stdin.on("error", () => {});
+
   const child = start();
   if (child.pid === undefined) watchdog.stdin.end();
   else {

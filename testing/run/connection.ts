@@ -29,6 +29,7 @@ export function upgradeConnector(access: ServerAccess): OpenConnection {
         `cannot connect to ${access.url} (${error.code ?? error.message}), the server in the kubeconfig`,
       );
     });
+
     const parameters = Object.entries(query).flatMap(([name, value]): [string, string][] =>
       value === undefined ? [] : [[name, String(value)]],
     );
@@ -40,6 +41,7 @@ export function upgradeConnector(access: ServerAccess): OpenConnection {
       "content-length": "0",
       ...(await server.headers()),
     };
+
     return new Promise((resolve, reject) => {
       request({ createConnection: () => socket, method: "POST", path, headers })
         .on("upgrade", (_response, _socket, head) => {

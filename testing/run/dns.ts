@@ -31,6 +31,7 @@ export function createResolver(
     if (name === MACHINE_NAME) return [MACHINE_ADDRESS];
     const found = await lookup(name, { all: true, family: 4 }).catch(() => []);
     for (const { address } of found) externalAddresses.add(address);
+    // Inside the pod, a loopback address would reach the pod itself, so replace it with the host's address.
     return found.map(({ address }) => (address.startsWith("127.") ? MACHINE_ADDRESS : address));
   }
 
@@ -39,14 +40,19 @@ export function createResolver(
     async resolve(message) {
       const query = parseQuery(message, "udp4")?.query;
       const clusterResponse = await queryCluster(message);
-      const name = joinLabels(query?.question.labels ?? []).toLowerCase();
+      if (!query) return clusterResponse;
+
+      const name = joinLabels(query.question.labels).toLowerCase();
       // The low four bits of the header's fourth byte are the response code.
       const isUnknownToCluster = !clusterResponse || (clusterResponse[3] & 15) === RCODE.NXDOMAIN;
-      const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;
-      if (!query || !isForAddress || !isUnknownToCluster || search.some((domain) => name.endsWith(`.${domain}`)))
-        return clusterResponse;
+      const isForAddress = query.question.type === TYPE.A || query.question.type === TYPE.AAAA;
+      const isInSearchDomain = search.some((domain) => name.endsWith(`.${domain}`));
+      const shouldAskHost = isForAddress && isUnknownToCluster && !isInSearchDomain;
+      if (!shouldAskHost) return clusterResponse;
+
       const addresses = (await lookUpAddresses(name)).flatMap((address) => parseAddress(address) ?? []);
       if (addresses.length === 0) return clusterResponse;
+      // Only IPv4 addresses are looked up, so an AAAA query gets an empty answer.
       const answers =
         query.question.type === TYPE.A
           ? addresses.map((address) => ({ name, ttl: TTL_SECONDS, data: { type: TYPE.A, address } }))

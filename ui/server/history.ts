@@ -16,6 +16,7 @@ export interface HistoryStream {
 
 /** Starts recording. Changes that do not affect an object's summary, such as node heartbeats, are skipped. */
 export function recordHistory({ informers }: Pick<Cluster, "informers">): HistoryStream {
+  // Undefined until the initial snapshot has been taken.
   let history: ClusterHistory | undefined;
   const summaryJsonByKey = new Map<string, string>();
   const readers = new Set<Readable>();
@@ -27,14 +28,17 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
     history?.add(changes);
     if (readers.size === 0) return;
     const line = `${JSON.stringify(changes)}\n`;
-    for (const reader of readers)
+    for (const reader of readers) {
       if (reader.readableLength > MAX_UNREAD_BYTES) reader.destroy();
       else reader.push(line);
+    }
   }
-  // Batches the changes of one event loop turn into one line.
+
+  /** Queues a change. All changes of one event loop turn are sent as one line. */
   function record(change: HistoryChange): void {
     pending.push(change);
-    if (pending.length === 1 && history) setImmediate(flush);
+    const startsBatch = pending.length === 1;
+    if (startsBatch && history) setImmediate(flush);
   }
 
   const unsubscribers = WATCHED_RESOURCES.map(({ resource, summarize }) => {

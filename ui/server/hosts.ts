@@ -16,12 +16,9 @@ const hostnameOf = (host: string): string =>
 export function isAllowedHost(host: string, header = ""): boolean {
   const name = hostnameOf(header);
   const localNames = ["localhost", host.toLowerCase(), os.hostname().toLowerCase()];
-  return (
-    isUnspecifiedAddress(host) ||
-    localNames.includes(name) ||
-    name.endsWith(".localhost") ||
-    isIP(name.replace(/^\[(.*)\]$/, "$1")) !== 0
-  );
+  const isLocalName = localNames.includes(name) || name.endsWith(".localhost");
+  const withoutIPv6Brackets = name.replace(/^\[(.*)\]$/, "$1");
+  return isUnspecifiedAddress(host) || isLocalName || isIP(withoutIPv6Brackets) !== 0;
 }
 
 /**

@@ -29,8 +29,8 @@ interface ClusterSite extends PageSite {
 }
 
 /**
- * Creates a cluster's routes. `GET film` streams the history of changes, whose recording starts at the first such
- * request.
+ * Creates the web UI's routes for a cluster. `GET film` streams the cluster's history of changes. Recording starts at
+ * the first request to that route.
  */
 export function createClusterSite(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
   let stream: HistoryStream | undefined;
@@ -58,7 +58,8 @@ interface PageSettings {
 
 /** Throws if the port is in use. Call it before starting the cluster, to fail early. */
 export async function assertPortFree({ host = "127.0.0.1", port = 0 }: PageSettings): Promise<void> {
-  (await listenTcp(host, port, (socket) => socket.destroy())).close();
+  const listener = await listenTcp(host, port, (socket) => socket.destroy());
+  listener.close();
 }
 
 export async function openPage(

@@ -47,7 +47,8 @@ export async function openPages(host: string, port: number, siteOf: SiteFinder):
   const server = createServer(async (request, response) => {
     for (const [name, value] of Object.entries(HEADERS)) response.setHeader(name, value);
     try {
-      (await loadApp())(request, response);
+      const handleRequest = await loadApp();
+      handleRequest(request, response);
     } catch (error) {
       response
         .writeHead(500, { "content-type": "application/json" })

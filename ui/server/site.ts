@@ -8,6 +8,7 @@ export interface PageSite {
   readonly routes: ControlRoutes;
   /** The cluster whose /api, /apis and /mockube can be read. */
   readonly cluster?: Pick<Cluster, "app" | "token">;
+  /** Connects a WebSocket to a new shell. Absent if the page has no terminal. */
   readonly terminals?: Terminals;
 }
 

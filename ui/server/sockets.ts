@@ -13,11 +13,13 @@ const MAX_MESSAGE_BYTES = 1024 * 1024;
 export function acceptSockets(server: Server, host: string, siteOf: SiteFinder): () => void {
   let sockets: WebSocketServer | undefined;
   server.on("upgrade", async (request, connection, head) => {
+    // The page sends its token as a second WebSocket subprotocol.
     const [protocol, token = ""] = (request.headers["sec-websocket-protocol"] ?? "").split(/, */);
     const { terminals } = siteOf(percentDecode(token), request.socket.remoteAddress ?? "") ?? {};
     const isSameOrigin = isAllowedHost(host, request.headers.host) && !isCrossOrigin(request);
-    if (!terminals || protocol !== SOCKET_PROTOCOL || request.url !== "/terminal" || !isSameOrigin)
-      return connection.end("HTTP/1.1 403 Forbidden\r\n\r\n");
+    const isTerminalRequest = protocol === SOCKET_PROTOCOL && request.url === "/terminal";
+    if (!terminals || !isTerminalRequest || !isSameOrigin) return connection.end("HTTP/1.1 403 Forbidden\r\n\r\n");
+
     connection.on("error", () => {});
     const { WebSocketServer } = await import("ws");
     sockets ??= new WebSocketServer({

@@ -2,6 +2,7 @@
 import type { WebSocket } from "ws";
 import type { TerminalMessage } from "../terminal/protocol.js";
 
+/** Connects a browser's WebSocket to a new shell. */
 export type Terminals = (socket: WebSocket) => void;
 
 /**
@@ -44,7 +45,7 @@ export function attachShell(socket: WebSocket, shell: TerminalShell): void {
     try {
       handle(JSON.parse(String(message)) as TerminalMessage);
     } catch {
-      // the message is invalid, or the shell has just ended
+      // Either the message is invalid, or the shell has just ended.
       socket.close();
     }
   });
@@ -53,6 +54,7 @@ export function attachShell(socket: WebSocket, shell: TerminalShell): void {
 }
 
 export interface ShellInvocation {
+  /** The shell's command and arguments. */
   readonly words: readonly string[];
   readonly env: NodeJS.ProcessEnv;
 }

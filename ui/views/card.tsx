@@ -15,7 +15,8 @@ export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, texts: T
 }
 
 function claimText({ name, claim }: PodSlot["claims"][number]): string {
-  return [name, claim?.size, claim?.status === "Bound" ? undefined : claim?.status].filter(Boolean).join(", ");
+  const unusualStatus = claim?.status === "Bound" ? undefined : claim?.status;
+  return [name, claim?.size, unusualStatus].filter(Boolean).join(", ");
 }
 
 interface CardProps {

@@ -1,6 +1,7 @@
 /** A form that sends a query to the cluster's DNS as a pod would. */
 import type { TargetedSubmitEvent } from "preact";
 import type { Actions } from "../actions.js";
+import { parseSummaryKey } from "../history/summary.js";
 import { podAt } from "../model/services.js";
 import { type DnsLookup, type PageState, snapshotOf } from "../state.js";
 import { ObjectButton } from "./object-button.js";
@@ -29,12 +30,14 @@ function Answer({ of: { tried, answers, rule }, state }: AnswerProps) {
         ))}
       </ul>
       {answers.map((record) => {
-        const podKey = podAt(snapshot, record.split(/\s+/).at(-1) ?? "");
+        // In an A or AAAA record, the last field is the IP address.
+        const address = record.split(/\s+/).at(-1) ?? "";
+        const podKey = podAt(snapshot, address);
         return (
           <p key={record}>
             <code>{record}</code>
             {podKey && " → "}
-            {podKey && <ObjectButton objectKey={podKey}>{podKey.split("/")[2]}</ObjectButton>}
+            {podKey && <ObjectButton objectKey={podKey}>{parseSummaryKey(podKey).name}</ObjectButton>}
           </p>
         );
       })}

@@ -5,7 +5,7 @@ import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 
 interface DotProps {
-  readonly of: string;
+  readonly podKey: string;
   readonly name: string;
   readonly look: PodDisplayState;
   readonly texts: Texts;
@@ -16,11 +16,11 @@ class Dot extends Component<DotProps> {
   override shouldComponentUpdate(next: DotProps): boolean {
     return next.look !== this.props.look || next.texts !== this.props.texts;
   }
-  override render({ of, name, look, texts }: DotProps) {
+  override render({ podKey, name, look, texts }: DotProps) {
     const label = `${name}: ${texts.looks[look]}`;
     return (
       <li>
-        <ObjectButton objectKey={of} class={`dot ${look}`} aria-label={label} title={label}>
+        <ObjectButton objectKey={podKey} class={`dot ${look}`} aria-label={label} title={label}>
           {SYMBOLS[look]}
         </ObjectButton>
       </li>
@@ -37,7 +37,7 @@ interface DotsProps {
 export const Dots = ({ pods, texts }: DotsProps) => (
   <List class="dots">
     {pods.map(({ key, name, look }) => (
-      <Dot key={key} of={key} name={name} look={look} texts={texts} />
+      <Dot key={key} podKey={key} name={name} look={look} texts={texts} />
     ))}
   </List>
 );

@@ -13,16 +13,21 @@ const PAGE_SIZE = 50;
 /** Whether to list an Event. Normal node Events are hidden, because they would crowd out pod Events. */
 const isNoteworthy = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
 
-/** Returns Events, newest first: those about the object with the key `about`, or else those in the shown namespaces. */
+/**
+ * Returns Events, newest first. If `about` is an object's key, returns that object's Events. Otherwise, returns the
+ * Events in the visible namespaces.
+ */
 export function latestEvents(state: PageState, about?: string): EventSummary[] {
   const isShown = namespaceFilter(state);
+  const isListed = (event: EventSummary): boolean => {
+    if (about !== undefined) return event.about === about;
+    return isShown(event.namespace) && isNoteworthy(event);
+  };
+
   const events: EventSummary[] = [];
-  for (const event of snapshotOf(state).values())
-    if (
-      event.kind === "Event" &&
-      (about === undefined ? isShown(event.namespace) && isNoteworthy(event) : event.about === about)
-    )
-      events.push(event);
+  for (const summary of snapshotOf(state).values()) {
+    if (summary.kind === "Event" && isListed(summary)) events.push(summary);
+  }
   // Reverse before the stable sort, so that Events with the same timestamp are also listed newest first.
   return events.reverse().sort((a, b) => b.last - a.last);
 }

@@ -5,6 +5,7 @@ import type { PageState } from "../state.js";
 import { ThemeButton } from "./theme.js";
 import { ChangeCaption, TimeLine } from "./timeline.js";
 
+/** Lists the namespaces to choose from: the selected one, and those that contain an object other than an Event. */
 function namespacesIn({ history, namespace }: PageState): string[] {
   const names = new Set<string>(namespace === "" ? [] : [namespace]);
   for (const { namespace: name, kind } of history.now.values()) if (name !== "" && kind !== "Event") names.add(name);

@@ -17,11 +17,12 @@ interface NodeProps {
 /** Renders a node with its pods. An empty `name` stands for the pods that have no node. */
 function Node({ of: { key, name, node, pods }, podsInView, texts }: NodeProps) {
   const problem = node && nodeProblem(node);
-  const isDown = name !== "" && (!node || problem !== undefined);
+  const isUnscheduledGroup = name === "";
+  const isDown = !isUnscheduledGroup && (!node || problem !== undefined);
   return (
     <li class={isDown ? "machine down" : "machine"}>
       <h3>
-        {name === "" ? texts.noNode : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
+        {isUnscheduledGroup ? texts.noNode : <ObjectButton objectKey={key}>{name}</ObjectButton>}{" "}
         <small>{texts.podCount(pods.length)}</small>
       </h3>
       {problem && <span class="state">✕ {texts[problem]}</span>}

@@ -4,16 +4,17 @@ import { type LabelMatch, shortDnsName } from "../model/services.js";
 import type { Texts } from "../texts/index.js";
 
 /** Renders a DNS name. The domain is hidden if it does not fit, because the short name also resolves. */
-export function DnsName({ of }: { readonly of: string }) {
-  const short = shortDnsName(of);
+export function DnsName({ of: fullName }: { readonly of: string }) {
+  const short = shortDnsName(fullName);
   return (
-    <code class="note dns-name" title={of}>
+    <code class="note dns-name" title={fullName}>
       <span>{short}</span>
-      <span class="domain">{of.slice(short.length)}</span>
+      <span class="domain">{fullName.slice(short.length)}</span>
     </code>
   );
 }
 
+/** Renders a pod's labels, and marks whether each one matches a Service's selector. */
 export const Labels = ({ of, texts }: { readonly of: readonly LabelMatch[]; readonly texts: Texts }) => (
   <>
     {of.map(({ text, isMatch }) => (

@@ -18,6 +18,7 @@ interface ObjectButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
 export function ObjectButton({ objectKey, class: className, ...attributes }: ObjectButtonProps) {
   const isHighlighted = useContext(RelatedKeys).has(objectKey);
   const isSelected = useContext(SelectedKey) === objectKey;
+  // In a view with a roving tabindex, buttons are reached with the arrow keys instead of Tab.
   const tabIndex = useContext(Roving) ? -1 : undefined;
   const classes = [className, isHighlighted && "lit", isSelected && "chosen"].filter(Boolean).join(" ");
   return (

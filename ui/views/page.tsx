@@ -18,6 +18,9 @@ interface PageProps {
 
 const NONE: ReadonlySet<string> = new Set();
 
+const haveSameKeys = (a: ReadonlySet<string>, b: ReadonlySet<string>): boolean =>
+  a.size === b.size && [...a].every((key) => b.has(key));
+
 /**
  * Returns the keys related to the selection. The same Set instance is returned while its contents are equal, because a
  * new context value re-renders every `ObjectButton`.
@@ -29,8 +32,7 @@ function useRelatedKeys(state: PageState): ReadonlySet<string> {
   // The live snapshot is mutated in place, so depend on the last change too.
   const findRelated = useMemo(() => relatedFinder(snapshot), [snapshot, state.history.changes.at(-1)]);
   const currentKeys = useMemo(() => (key ? findRelated(key) : NONE), [findRelated, key]);
-  if (currentKeys.size !== stableKeys.current.size || [...currentKeys].some((key) => !stableKeys.current.has(key)))
-    stableKeys.current = currentKeys;
+  if (!haveSameKeys(currentKeys, stableKeys.current)) stableKeys.current = currentKeys;
   return stableKeys.current;
 }
 

@@ -11,9 +11,11 @@ interface ShowMoreProps {
 
 export function ShowMore({ left, texts, onMore }: ShowMoreProps) {
   const showMore = ({ currentTarget }: Event): void => {
-    // the button disappears after the last page, so the focus moves to the item before it
-    const buttons = [...((currentTarget as Element).closest(".view")?.querySelectorAll("button") ?? [])];
-    buttons[buttons.indexOf(currentTarget as HTMLButtonElement) - 1]?.focus();
+    // This button disappears once all items are shown, so move the focus to the button before it.
+    const button = currentTarget as HTMLButtonElement;
+    const buttons = [...(button.closest(".view")?.querySelectorAll("button") ?? [])];
+    const previousButton = buttons[buttons.indexOf(button) - 1];
+    previousButton?.focus();
     onMore();
   };
   return (

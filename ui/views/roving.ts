@@ -48,9 +48,9 @@ function findFocusTarget(key: string, from: HTMLElement, items: readonly HTMLEle
   // `dx + dy` is 1 for Right and Down, and -1 for Left and Up.
   const adjacentItem = items[items.indexOf(from) + dx + dy];
   // In a map, Left and Right move to the nearest button in that direction. Elsewhere they follow the reading order.
-  return dx !== 0 && !from.closest(".sheet")
-    ? adjacentItem
-    : (nearestInDirection(from, items, direction) ?? adjacentItem);
+  const isHorizontal = dx !== 0;
+  if (isHorizontal && !from.closest(".sheet")) return adjacentItem;
+  return nearestInDirection(from, items, direction) ?? adjacentItem;
 }
 
 /**
@@ -74,9 +74,8 @@ export function useRovingFocus(container: RefObject<HTMLElement | null>) {
     onKeyDown(event: KeyboardEvent): void {
       const from = event.target as HTMLElement;
       if (!from.matches(ITEM_SELECTOR) || event.altKey || event.ctrlKey || event.metaKey) return;
-      const to = findFocusTarget(event.key, from, [
-        ...(container.current?.querySelectorAll<HTMLElement>(ITEM_SELECTOR) ?? []),
-      ]);
+      const items = [...(container.current?.querySelectorAll<HTMLElement>(ITEM_SELECTOR) ?? [])];
+      const to = findFocusTarget(event.key, from, items);
       if (!to) return;
       event.preventDefault();
       to.focus();

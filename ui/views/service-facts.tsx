@@ -6,6 +6,7 @@ import {
   compareLabels,
   isHeadless,
   type LabelMatch,
+  type ServiceModel,
   selectorOf,
 } from "../model/services.js";
 import type { Texts } from "../texts/index.js";
@@ -50,17 +51,11 @@ function Pods({
   );
 }
 
-interface ServiceFactsProps {
-  readonly of: ServiceSummary;
-  readonly snapshot: ClusterSnapshot;
-  readonly texts: Texts;
-}
-
-/** Renders a Service's addresses and the pods that its selector matches. */
-export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: ServiceFactsProps) {
-  const [serviceModel] = buildServiceModels(snapshot, (candidate) => candidate === namespace, name);
-  if (!serviceModel) return null;
-  const { service, condition } = serviceModel;
+/** Finds the pods that match a Service's selector, and those that almost match it. Both lists are sorted by key. */
+function comparePods(
+  serviceModel: ServiceModel,
+  snapshot: ClusterSnapshot,
+): { matching: ComparedPod[]; nearMisses: ComparedPod[] } {
   const dnsNames = collectDnsNames([serviceModel]);
   const matching: ComparedPod[] = [];
   const nearMisses: ComparedPod[] = [];
@@ -75,6 +70,21 @@ export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: Servi
     });
   }
   for (const pods of [matching, nearMisses]) pods.sort((a, b) => (a.key < b.key ? -1 : 1));
+  return { matching, nearMisses };
+}
+
+interface ServiceFactsProps {
+  readonly of: ServiceSummary;
+  readonly snapshot: ClusterSnapshot;
+  readonly texts: Texts;
+}
+
+/** Renders a Service's addresses and the pods that its selector matches. */
+export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: ServiceFactsProps) {
+  const [serviceModel] = buildServiceModels(snapshot, (candidate) => candidate === namespace, name);
+  if (!serviceModel) return null;
+  const { service, condition } = serviceModel;
+  const { matching, nearMisses } = comparePods(serviceModel, snapshot);
   const selector = selectorOf(service);
   return (
     <>

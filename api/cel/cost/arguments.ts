@@ -16,6 +16,7 @@ export interface Argument {
 
 export interface CallEstimate {
   readonly cost: CostRange;
+  /** The size of the call's result, if it is known. */
   readonly size?: CostRange;
 }
 

@@ -18,10 +18,8 @@ const literalOr = (arg: Argument | undefined, otherwise: number): number =>
 
 /** Estimates the cost of comparing every pair of elements. Strings and bytes cost more to compare. */
 function selfCompareCost(list: Argument, elementKind: string | undefined): ReturnType<typeof estimateNewList> {
-  return estimateNewList(
-    multiply(list.size, list.size),
-    elementKind === "string" || elementKind === "bytes" ? 2 + STRING_FACTOR : 2,
-  );
+  const costPerComparison = elementKind === "string" || elementKind === "bytes" ? 2 + STRING_FACTOR : 2;
+  return estimateNewList(multiply(list.size, list.size), costPerComparison);
 }
 
 const estimateSetOperation =

@@ -34,12 +34,9 @@ function matchesType(type: CelType, value: CelValue): boolean {
 
 /** Returns an error if no overload accepts the arguments. */
 export function checkOverload({ name, overloads }: Callee, args: readonly CelValue[]): CelError | undefined {
-  if (
-    overloads.some(
-      (overload) =>
-        overload.args.length === args.length && overload.args.every((type, i) => matchesType(type, args[i])),
-    )
-  )
-    return undefined;
+  const isAccepted = overloads.some(
+    (overload) => overload.args.length === args.length && overload.args.every((type, i) => matchesType(type, args[i])),
+  );
+  if (isAccepted) return undefined;
   return new CelError(`no such overload: ${name}(${args.map(typeName).join(", ")})`);
 }

@@ -10,8 +10,8 @@ import { timestampText } from "./time.js";
 import { CelDuration, type CelValue, Double, fail, Timestamp, typeName, Uint } from "./values.js";
 
 /**
- * Converts JSON to a CEL value, copying only where necessary. Undefined properties count as absent. A subtree that is
- * `skippedSubtree`, by reference equality, is returned as it is.
+ * Converts JSON to a CEL value, copying only where necessary. Undefined properties count as absent. If the JSON
+ * contains the object `skippedSubtree`, that object is left unconverted.
  */
 export function celValue(json: unknown, skippedSubtree?: unknown): CelValue {
   if (typeof json === "number") return Number.isInteger(json) ? json : new Double(json);

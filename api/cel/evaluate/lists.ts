@@ -39,7 +39,10 @@ export class UnorderedList extends Array<CelValue> {
       const key = this.identity(element);
       const index = indexes.get(key);
       if (index !== undefined) merged[index] = element;
-      else indexes.set(key, merged.push(element) - 1);
+      else {
+        indexes.set(key, merged.length);
+        merged.push(element);
+      }
     }
     return merged;
   }

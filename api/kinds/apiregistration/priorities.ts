@@ -36,7 +36,9 @@ const GROUPS: Readonly<Record<string, number>> = {
   "metrics.k8s.io": 100,
 };
 
-/** Overrides of the default version priority, 15. Most groups have a single version and need none. */
+const DEFAULT_VERSION_PRIORITY = 15;
+
+/** Overrides of the default version priority. Most groups have a single version and need none. */
 const VERSIONS: Readonly<Record<string, number>> = {
   "/v1": 1,
   "autoscaling/v2": 30,
@@ -54,6 +56,6 @@ export const CUSTOM_PRIORITY: Priority = { group: 1000, version: 100 };
  */
 export function builtInPriority(group: string, version: string, release?: Release): Priority | undefined {
   if (group === "storagemigration.k8s.io" && release?.features.StorageVersionMigrator === false) return undefined;
-  const rank = Object.hasOwn(GROUPS, group) ? GROUPS[group] : undefined;
-  return rank === undefined ? undefined : { group: rank, version: VERSIONS[`${group}/${version}`] ?? 15 };
+  if (!Object.hasOwn(GROUPS, group)) return undefined;
+  return { group: GROUPS[group], version: VERSIONS[`${group}/${version}`] ?? DEFAULT_VERSION_PRIORITY };
 }

@@ -45,10 +45,13 @@ const POSTGRES_VERSIONED_LAYOUT = 18;
 
 export function findDatabaseImage(image: string): DatabaseImage | undefined {
   const reference = parseReference(image);
+  // A string is the error message for an invalid reference.
   if (typeof reference === "string") return undefined;
   // Official images are recognized by `library/` in their path, which registry mirrors also keep.
-  const found = IMAGES.get(/(?:^|\/)library\/([^/]+)$/.exec(reference.path)?.[1] ?? "");
+  const officialName = /(?:^|\/)library\/([^/]+)$/.exec(reference.path)?.[1] ?? "";
+  const found = IMAGES.get(officialName);
   if (found !== POSTGRES) return found;
+
   const version = Number.parseInt(reference.tag ?? "", 10);
   // If the tag has no version number, an image that is pinned by digest could be any version. An unpinned one, such as
   // `latest`, is assumed to have the versioned layout.

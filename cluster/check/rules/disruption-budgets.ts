@@ -19,11 +19,24 @@ function countDesiredPods(informers: Informers, budget: PodDisruptionBudget, pod
   for (const pod of pods) {
     const workload = topWorkloadOf(informers, pod);
     const { metadata, spec } = workload.object;
+    // If the budget selects a workload's template, count that workload's replicas once. Other pods count individually.
     if (spec?.replicas && selects(budget, templateOf(workload)?.metadata?.labels))
       counts.set(metadata.uid, spec.replicas);
     else counts.set(pod.metadata.uid, 1);
   }
   return [...counts.values()].reduce((sum, count) => sum + count, 0);
+}
+
+/** Finds a budget other than `budget` that selects any of these pods. */
+function findOverlappingBudget(
+  informers: Informers,
+  budget: RawFinding["object"],
+  pods: readonly Pod[],
+): PodDisruptionBudget | undefined {
+  const budgets = informers.informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS).list(budget.namespace);
+  return budgets.find(
+    (other) => other.metadata.name !== budget.name && pods.some(({ metadata }) => selects(other, metadata.labels)),
+  );
 }
 
 export const checkDisruptionBudget: Rule = ({ informers }, { ref, object }) => {
@@ -45,34 +58,31 @@ export const checkDisruptionBudget: Rule = ({ informers }, { ref, object }) => {
       fix,
     },
   ];
+
   const { minAvailable, maxUnavailable } = budget.spec ?? {};
   const total = countDesiredPods(informers, budget, pods);
   // Percentages are rounded up, for both maxUnavailable and minAvailable. Source: pkg/controller/disruption
   // getExpectedPodCount
-  if (maxUnavailable !== undefined && scaledValueFromIntOrPercent(maxUnavailable, total, true) === 0)
+  const roundUp = true;
+  if (maxUnavailable !== undefined && scaledValueFromIntOrPercent(maxUnavailable, total, roundUp) === 0)
     return warning("spec.maxUnavailable", say`no pod may be unavailable`, say`set maxUnavailable to 1 or more`);
-  const required = scaledValueFromIntOrPercent(minAvailable, total, true);
+  const required = scaledValueFromIntOrPercent(minAvailable, total, roundUp);
   if (required >= total)
     return warning(
       "spec.minAvailable",
       say`${required} of ${total} pods must stay available`,
       say`lower minAvailable, or run more replicas`,
     );
+
   const failure = budget.status?.conditions?.find(({ reason }) => reason === "SyncFailed");
   if (failure) return warning("spec", verbatim(failure.message), say`use minAvailable with an absolute number`);
-  // the eviction API refuses a pod that has several budgets
-  const other = informers
-    .informer<PodDisruptionBudget>(POD_DISRUPTION_BUDGETS)
-    .list(ref.namespace)
-    .find(
-      (candidate) =>
-        candidate.metadata.name !== ref.name && pods.some(({ metadata }) => selects(candidate, metadata.labels)),
-    );
-  return other
-    ? warning(
-        "spec.selector",
-        say`the budget ${other.metadata.name} selects the same pods`,
-        say`select each pod with only one budget`,
-      )
-    : [];
+
+  // The eviction API refuses to evict a pod that has more than one budget.
+  const other = findOverlappingBudget(informers, ref, pods);
+  if (!other) return [];
+  return warning(
+    "spec.selector",
+    say`the budget ${other.metadata.name} selects the same pods`,
+    say`select each pod with only one budget`,
+  );
 };

@@ -10,27 +10,32 @@ import { containerField, containerStatusesOf, podSpecField, podsOf } from "../wo
 /** If a container runs for this long, the kubelet resets its restart back-off. */
 const BACKOFF_RESET_MS = 600_000;
 const MARGIN_MS = 10_000;
+const MIN_REPORTED_RESTARTS = 2;
 
 /**
- * Lists the running containers that have restarted and not yet recovered. Many programs exit a few times until their
- * database is up, so a container counts as recovered once it has run twice as long as last time, plus a margin.
+ * Whether a container is running after a restart, but has not yet recovered. Restarts can be harmless: many programs
+ * exit a few times until their database is up. A container counts as recovered once it has run twice as long as its
+ * previous run, plus a margin.
  */
+function isRecovering({ state, lastState }: ContainerStatus, now: number): boolean {
+  const runningSince = parseTime(state?.running?.startedAt);
+  const lastStartedAt = parseTime(lastState?.terminated?.startedAt);
+  const lastFinishedAt = parseTime(lastState?.terminated?.finishedAt);
+  if (runningSince === undefined || lastStartedAt === undefined || lastFinishedAt === undefined) return false;
+
+  const lastRunMs = lastFinishedAt - lastStartedAt;
+  const recoveryMs = Math.min(2 * lastRunMs + MARGIN_MS, BACKOFF_RESET_MS);
+  return lastRunMs < BACKOFF_RESET_MS && now - runningSince < recoveryMs;
+}
+
+/** Lists the running containers that have restarted and not yet recovered. */
 export const recentlyRestarted = (pod: Pod, now: number): ContainerStatus[] =>
-  (isPodActive(pod) ? containerStatusesOf(pod) : []).filter(({ state, lastState }) => {
-    const [runningSince, lastStartedAt, lastFinishedAt] = [
-      state?.running?.startedAt,
-      lastState?.terminated?.startedAt,
-      lastState?.terminated?.finishedAt,
-    ].map((time) => parseTime(time));
-    if (runningSince === undefined || lastStartedAt === undefined || lastFinishedAt === undefined) return false;
-    const lastRunMs = lastFinishedAt - lastStartedAt;
-    return lastRunMs < BACKOFF_RESET_MS && now - runningSince < Math.min(2 * lastRunMs + MARGIN_MS, BACKOFF_RESET_MS);
-  });
+  isPodActive(pod) ? containerStatusesOf(pod).filter((status) => isRecovering(status, now)) : [];
 
 export const checkRestarts: Rule = ({ informers, now }, subject) => {
-  for (const pod of podsOf(informers, subject))
+  for (const pod of podsOf(informers, subject)) {
     for (const { name, restartCount = 0, lastState } of recentlyRestarted(pod, now())) {
-      if (restartCount < 2) continue;
+      if (restartCount < MIN_REPORTED_RESTARTS) continue;
       const { exitCode, reason } = lastState?.terminated ?? {};
       const hasLivenessProbe = pod.spec.containers.some(
         (container) => container.name === name && container.livenessProbe,
@@ -48,5 +53,6 @@ export const checkRestarts: Rule = ({ informers, now }, subject) => {
         },
       ];
     }
+  }
   return [];
 };

@@ -10,17 +10,18 @@ import type { Rule } from "../context.js";
 export const checkRoleBinding: Rule<RoleBinding> = ({ informers }, { ref, object }) => {
   const subjects: readonly Subject[] = object.subjects ?? [];
   const accounts = informers.informer(SERVICE_ACCOUNTS);
-  return subjects.flatMap(({ kind, name, namespace = ref.namespace ?? "" }) =>
+  return subjects.flatMap(({ kind, name, namespace = ref.namespace ?? "" }) => {
+    if (kind !== "ServiceAccount") return [];
     // Ignore kube-system, where a real cluster has ServiceAccounts that mockube does not create.
-    kind !== "ServiceAccount" || namespace === "kube-system" || accounts.get(namespace, name)
-      ? []
-      : {
-          severity: "note",
-          code: "UnknownServiceAccount",
-          object: ref,
-          field: `subjects[${name}]`,
-          message: say`it grants permissions to ServiceAccount ${namespace}/${name}, which does not exist`,
-          fix: say`create ${kind} ${name}, or correct the name`,
-        },
-  );
+    if (namespace === "kube-system") return [];
+    if (accounts.get(namespace, name)) return [];
+    return {
+      severity: "note",
+      code: "UnknownServiceAccount",
+      object: ref,
+      field: `subjects[${name}]`,
+      message: say`it grants permissions to ServiceAccount ${namespace}/${name}, which does not exist`,
+      fix: say`create ${kind} ${name}, or correct the name`,
+    };
+  });
 };

@@ -35,20 +35,24 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
   const { names, addresses } = serverNames(config.host, config.options.san);
   const { ca, server } = generateCertificates(names, addresses, Date.now());
   const client = issueClientCertificate(ca, { name: "etcd-client" }, Date.now());
+
   const folder = path.join(plane.folder, "etcd");
   await mkdir(folder, { recursive: true });
   shutdown.add(async () => {
+    // If the store has lost its files, the folder may belong to another cluster by now.
     if (store.findLoss?.()) return;
     // Remove only mockube's files, because the user may have put others in the folder.
     for (const name of ETCD_FILES) await rm(path.join(folder, name), { force: true });
     await removeEmpty([folder]);
   });
+
+  // The URL is known only after the listener has its port.
   let url = "";
   const etcd = createEtcd({
     store,
     codec: createValueCodec(() => plane.server.services.kinds.stored),
     url: () => url,
-    // a store in memory has no file
+    // An in-memory store has no file, so its size is reported as 0.
     size: () => statSync(path.join(plane.folder, "store.db"), { throwIfNoEntry: false })?.size ?? 0,
     tls: { ...server, callers: ca.cert },
   });
@@ -56,6 +60,7 @@ export async function openEtcd(plane: ControlPlane, port: number, shutdown: Shut
   const listener = await listenTcp(config.host, port, (socket) => etcd.enter(socket));
   shutdown.add(() => listener.close());
   url = `https://${urlHost(config.host)}:${listener.port}`;
+
   const files = {
     "ca.crt": ca.cert,
     "client.crt": client.cert,

@@ -36,13 +36,15 @@ export async function restoreSnapshot(store: Store, file: string): Promise<void>
       "the state folder already contains a cluster: restore the snapshot into a new folder (--state DIR)",
     );
   const saved = readSnapshot(await readFile(file)).filter(({ key }) => !APISERVER_INTERNAL_KEYS.test(key));
+
   // Decoding a custom object requires its CRD, so load the CRDs into a scratch store first.
-  const crds = saved.filter(({ key }) => key.startsWith(storagePrefix(customResourceDefinition)));
+  const isCrd = ({ key }: SavedKeys[number]): boolean => key.startsWith(storagePrefix(customResourceDefinition));
+  const crds = saved.filter(isCrd);
   const scratch = openStore({ file: ":memory:" });
   try {
     await commitAll(scratch, await decodeAll(scratch, crds));
-    // List the CRDs first. They are the same entries as in `saved`, so the Set drops their second occurrence.
-    await commitAll(store, await decodeAll(scratch, [...new Set([...crds, ...saved])]));
+    const crdsFirst = [...crds, ...saved.filter((entry) => !isCrd(entry))];
+    await commitAll(store, await decodeAll(scratch, crdsFirst));
   } finally {
     await scratch.close();
   }

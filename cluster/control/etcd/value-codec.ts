@@ -18,7 +18,7 @@ const PROTOBUF_MAGIC = Buffer.from("k8s\0");
 /** Creates the codec. `getStoredKinds` returns the current kinds, and must return a new array whenever they change. */
 export function createValueCodec(getStoredKinds: () => readonly Kind[]): ValueCodec {
   let cache: { readonly kinds: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
-  /** Returns the kind stored at a key, or undefined if the key is not an object's. */
+  /** Returns the kind of the object at a key, or undefined if the key is outside every kind's prefix. */
   const findKindForKey = (key: string): Kind | undefined => {
     const kinds = getStoredKinds();
     if (cache?.kinds !== kinds)
@@ -36,11 +36,13 @@ export function createValueCodec(getStoredKinds: () => readonly Kind[]): ValueCo
     ...encodeAt(object, revision, kind.schema),
     ...(kind.uncached ? { seldomRead: true } : {}),
   });
+
   return {
     toEtcdValue(entry) {
       const kind = findKindForKey(entry.key);
       if (!kind) return entry.bytes;
       const { metadata, ...rest } = readWrittenObject(entry, kind);
+      // In etcd, the resourceVersion is the key's revision, and is not part of the value.
       const { resourceVersion: _, ...storedMetadata } = metadata;
       const { kind: kindName, apiVersion, ...content } = rest;
       const object = { kind: kindName, apiVersion, metadata: storedMetadata, ...content };
@@ -49,15 +51,16 @@ export function createValueCodec(getStoredKinds: () => readonly Kind[]): ValueCo
     async fromEtcdValue(key, value) {
       const kind = findKindForKey(key);
       if (!kind) return () => ({ bytes: value });
-      const { object } = await decodeBody(value, expectKind(kind), {
-        protobuf: value.subarray(0, PROTOBUF_MAGIC.length).equals(PROTOBUF_MAGIC),
-      }).catch((error: unknown) => {
+      const isProtobuf = value.subarray(0, PROTOBUF_MAGIC.length).equals(PROTOBUF_MAGIC);
+      const { object } = await decodeBody(value, expectKind(kind), { protobuf: isProtobuf }).catch((error: unknown) => {
         throw error instanceof DecodeError ? invalidValue(key, error.message) : error;
       });
+
       const { namespace = "", name = "" } = object.metadata ?? {};
       if (!name) throw invalidValue(key, "it has no metadata.name");
       const expectedKey = storageKey(kind, namespace, name);
       if (expectedKey !== key) throw invalidValue(key, `this object belongs to ${expectedKey}`);
+
       const stored = kind.schema.builtIn ? canonicalize(kind, object) : object;
       return (revision) => encodeObject(kind, stored, revision);
     },

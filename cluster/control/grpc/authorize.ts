@@ -39,17 +39,21 @@ export async function runAuthorized<T>(
         userAgent: headers["user-agent"] ?? "",
         getAttributes: (user) => ({ attributes: { user: user as UserInfo, verb, path }, version: "" }),
       });
+
   try {
     const user = await authenticator.request({
       headers,
+      // An unconnected socket stands in for the real one, so there is no client certificate.
       socket: new Socket(),
       note: (key, value) => recording?.annotate(key, value),
     });
     if (!user) throw unauthorized();
     recording?.authenticated(user);
+
     const { allowed, reason } = services.authorizer.authorize({ user, verb, path });
     recording?.authorized(allowed, reason);
     if (!allowed) throw forbiddenStatusError({ user, verb, path }, reason);
+
     const answer = await run();
     recording?.started(200);
     return answer;

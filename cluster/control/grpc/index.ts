@@ -22,11 +22,13 @@ Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CON
  */
 const BEFORE_DEADLINE_MS = 100;
 
-/** Converts the fields of a gRPC message to query parameters. */
+/** Converts the fields of a gRPC message to query parameters, except for the field that holds the request body. */
 function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFields): URLSearchParams {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) {
-    if (name !== body) for (const item of [value].flat()) query.append(names[name] ?? name, String(item));
+    if (name === body) continue;
+    const parameter = names[name] ?? name;
+    for (const item of [value].flat()) query.append(parameter, String(item));
   }
   return query;
 }
@@ -46,8 +48,10 @@ const createMethodHandler =
   async (fields, { headers, address, deadline, cancelSignal }) => {
     const { route, body = "", answer: toResponse = (result) => result } = method;
     const query = toQueryParameters(method, fields);
+    // A wait without its own timeout takes one from the gRPC deadline.
     if (route.startsWith("POST wait") && !query.has("within") && Number.isFinite(deadline))
       query.set("within", `${Math.max(deadline - Date.now() - BEFORE_DEADLINE_MS, 0)}ms`);
+
     const request = { route, query, headers: headers as IncomingHttpHeaders, address };
     const result = await runAuthorized(plane, request, () =>
       plane.controlRoutes()[route](query, Buffer.from(String(fields[body] ?? ""))),

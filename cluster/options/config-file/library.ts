@@ -31,12 +31,14 @@ export async function applyConfigFile(
   const fileOptions = validateClusterOptions(await toClusterOptions(flags, warn));
   const audit = options.audit ? undefined : await openAuditLog({ ...FLAG_DEFAULTS, ...flags }, warn);
   if (audit) shutdown.add(audit.close);
+
   const merged = MERGED_OPTIONS.filter((key) => isObject(options[key])).map((key) => [
     key,
     { ...fileOptions[key], ...withoutUndefined(options[key]) },
   ]);
   return {
     ...fileOptions,
+    // If the launcher writes the kubeconfig itself, the cluster must not write it too.
     kubeconfig: launcherSettings(options).writesKubeconfig ? undefined : fileOptions.kubeconfig,
     audit: audit?.settings,
     // A node count in `options` overrides the file's node pools.

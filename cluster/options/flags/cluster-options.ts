@@ -23,6 +23,7 @@ export async function toClusterOptions(flags: FlagValues, warn: (line: string) =
   const plugins = { enable: flags.enableAdmissionPlugins, disable: flags.disableAdmissionPlugins };
   const pluginErrors = validatePluginFlags(plugins, getRelease(flags.kubernetesVersion));
   if (pluginErrors.length > 0) throw new UserError(pluginErrors);
+
   return {
     ...Object.fromEntries(DIRECT_FLAGS.map((key) => [key, flags[key]])),
     state: flags.memory ? undefined : flags.state,

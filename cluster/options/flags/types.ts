@@ -46,7 +46,7 @@ export interface FlagValues extends Pick<ClusterOptions, (typeof DIRECT_FLAGS)[n
   /** The path of a node pools file. A config file can also list the pools inline. */
   readonly nodePools?: string | readonly NodePool[];
   readonly controllers?: readonly string[];
-  /** URLs of modules by image name. */
+  /** Maps an image name to the URL of the JavaScript module that simulates the image. */
   readonly image?: Readonly<Record<string, string>>;
   readonly internalKubeconfig?: string;
   readonly controlPort?: number;
@@ -102,8 +102,11 @@ export interface FlagDefinition {
   readonly argument?: string;
   /** The help text. For a boolean that defaults to true, it describes the `--no-` flag. */
   readonly description: string;
+  /** The flag's one-letter form. */
   readonly short?: string;
+  /** Whether the flag is left out of the help. */
   readonly isHidden?: boolean;
+  /** The flags that cannot be combined with this one. */
   readonly conflicts?: readonly FlagKey[];
   /** The entry points that ignore this option in a config file. */
   readonly ignoredBy?: readonly ("exec" | "library")[];

@@ -7,13 +7,16 @@ import { readlinkSync } from "node:fs";
 import os from "node:os";
 import { isProcessRunning } from "../../../client/local-machine.js";
 
-/** Identifies the PID namespace: containers may share a temporary folder, but not process ids. */
+/**
+ * Identifies this process's PID namespace. Containers can share a temporary folder, but a process ID from one container
+ * is meaningless in another.
+ */
 function pidNamespaceId(): string {
   let namespace = os.hostname();
   try {
     namespace = readlinkSync("/proc/self/ns/pid");
   } catch {
-    // only Linux has this file
+    // Only Linux has this file. On other systems, keep the host name.
   }
   return createHash("sha256").update(namespace).digest("hex").slice(0, 8);
 }
@@ -23,6 +26,7 @@ export const processPrefix = (): string => `mockube-${process.pid}-${pidNamespac
 
 /** Whether a folder belongs to a process of this machine that has ended. False for folders that are not mockube's. */
 export function isOrphaned(name: string): boolean {
+  // The name has the form `mockube-PID-NAMESPACE-RANDOM`.
   const [, pid, namespace] = /^mockube-([1-9]\d*)-([0-9a-f]{8})-\w{6}$/.exec(name) ?? [];
   return pid !== undefined && namespace === pidNamespaceId() && !isProcessRunning(Number(pid));
 }

@@ -1,9 +1,12 @@
-/** The one folder that stays until the process ends, even if clusters stop. */
+/** The process-wide temporary folder. It outlives individual clusters, and is removed when the process exits. */
 import { rmSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { realProcess } from "../../identity/process.js";
 
-/** Test runners load this file more than once, and all copies find the folder under this symbol. */
+/**
+ * The folder's path is stored on `process` under this symbol. Test runners load this module several times, and all
+ * copies must use the same folder.
+ */
 const FOLDER_KEY = Symbol.for("mockube.lasting");
 const processGlobals = realProcess as { [FOLDER_KEY]?: string };
 

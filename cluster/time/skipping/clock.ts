@@ -25,6 +25,7 @@ export function skippingClock(start: number): SkippingClock {
   let activeJumps = 0;
   let stopped = false;
   let notifyChange = (): void => {};
+  /** The real timer that fires when this clock's next timer is due. */
   let wakeUp: { readonly due: number; readonly timer: Timer } | undefined;
 
   const now = (): number => Math.max(timers.now(), realClock.now() + offsetMs);
@@ -37,7 +38,9 @@ export function skippingClock(start: number): SkippingClock {
   /** Sets a real timer for this clock's next timer. */
   const scheduleWakeUp = (): void => {
     const due = timers.next();
-    if (stopped || due === undefined || (wakeUp && wakeUp.due <= due)) return;
+    if (stopped || due === undefined) return;
+    const wakesUpInTime = wakeUp !== undefined && wakeUp.due <= due;
+    if (wakesUpInTime) return;
     realClock.clearTimeout(wakeUp?.timer);
     wakeUp = { due, timer: realClock.setTimeout(runDueTimers, due - now()) };
   };
@@ -46,9 +49,11 @@ export function skippingClock(start: number): SkippingClock {
     wakeUp = undefined;
     scheduleWakeUp();
   };
+
   return {
     now,
     setTimeout(run, ms, repeats) {
+      // `timers` counts the delay from its own time, so add the amount by which it lags behind.
       const timer = timers.setTimeout(run, Math.max(ms, 0) + now() - timers.now(), repeats);
       scheduleWakeUp();
       if (repeats !== "periodic") notifyChange();

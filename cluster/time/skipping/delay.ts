@@ -6,7 +6,7 @@ export interface SkipState {
   /** The time until the next timer that a client may wait for; infinite if there is none. */
   readonly dueIn: number;
   readonly hasPendingRequests: boolean;
-  /** Clients are connected, and may react to a change. */
+  /** Whether any client is connected. Such a client may react to a change. */
   readonly hasConnections: boolean;
   readonly lastRequestAt: number;
   readonly lastChangeAt: number;
@@ -42,9 +42,12 @@ export function delayBeforeSkip({
   // The timer is due within 1 ms, which is not worth skipping. Check again just after it has fired.
   if (dueIn <= 1) return 2;
   if (hasPendingRequests) return REACTION_MS;
-  const reactionDelayMs = hasConnections || skipCount > MAX_SKIPS_WITHOUT_PAUSE ? lastChangeAt + REACTION_MS - now : 0;
+
+  const waitsForReaction = hasConnections || skipCount > MAX_SKIPS_WITHOUT_PAUSE;
+  const reactionDelayMs = waitsForReaction ? lastChangeAt + REACTION_MS - now : 0;
+
   const sinceLastRequest = now - lastRequestAt;
-  const slowdownDelayMs =
-    sinceLastRequest > SLOWDOWN_AFTER_MS ? lastSkipAt + sinceLastRequest * SLOWDOWN_RATIO - now : 0;
+  const isSlowingDown = sinceLastRequest > SLOWDOWN_AFTER_MS;
+  const slowdownDelayMs = isSlowingDown ? lastSkipAt + sinceLastRequest * SLOWDOWN_RATIO - now : 0;
   return Math.max(reactionDelayMs, slowdownDelayMs, 0);
 }

@@ -24,6 +24,37 @@ const TIMER_WORK_TIMEOUT_MS = 100;
 /** The longest delay that `setTimeout` supports. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
+/** Waits until the cluster is idle, but no longer than `TIMER_WORK_TIMEOUT_MS`. */
+async function waitForTimerWork(activity: SkippingOptions["activity"]): Promise<void> {
+  let timeout: NodeJS.Timeout | undefined;
+  await Promise.race([
+    activity.idle(),
+    new Promise((resolve) => (timeout = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS))),
+  ]);
+  clearTimeout(timeout);
+}
+
+/** A sleep that can be ended early. It does not keep the process alive. */
+class InterruptibleSleep {
+  private timer: NodeJS.Timeout | undefined;
+  private resolveSleep: (() => void) | undefined;
+
+  /** Sleeps for `ms`, which may be infinite, or until `wake` is called. */
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.resolveSleep = resolve;
+      if (Number.isFinite(ms)) this.timer = setTimeout(() => this.wake(), Math.min(ms, MAX_TIMEOUT_MS)).unref();
+    });
+  }
+
+  wake(): void {
+    if (!this.resolveSleep) return;
+    clearTimeout(this.timer);
+    this.resolveSleep();
+    this.resolveSleep = undefined;
+  }
+}
+
 /**
  * Whenever the cluster is idle, makes the clock skip to the next timer that some work is waiting for
  * (`clock.wanted()`).
@@ -37,31 +68,13 @@ export function startSkipping({ clock, activity, store, keep: persistTime, onErr
   let lastSkipAt = 0;
   /** How many times the clock has skipped since the last client request. */
   let skipCount = 0;
-  let wake = (): void => {};
+  const sleeper = new InterruptibleSleep();
   const { clientTracker } = clock;
   const watcher = watchRelevantChanges(store, () => {
     lastChangeAt = performance.now();
   });
-  clock.onChange(() => wake());
+  clock.onChange(() => sleeper.wake());
 
-  /** Sleeps for `ms`, which may be infinite, or until `wake` is called. */
-  const sleep = (ms: number): Promise<void> =>
-    new Promise((resolve) => {
-      const timer = Number.isFinite(ms) ? setTimeout(() => wake(), Math.min(ms, MAX_TIMEOUT_MS)).unref() : undefined;
-      wake = () => {
-        clearTimeout(timer);
-        wake = () => {};
-        resolve();
-      };
-    });
-  const waitForIdle = async (): Promise<void> => {
-    let timeout: NodeJS.Timeout | undefined;
-    await Promise.race([
-      activity.idle(),
-      new Promise((resolve) => (timeout = setTimeout(resolve, TIMER_WORK_TIMEOUT_MS))),
-    ]);
-    clearTimeout(timeout);
-  };
   const currentState = (): SkipState => ({
     now: performance.now(),
     dueIn: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
@@ -72,31 +85,36 @@ export function startSkipping({ clock, activity, store, keep: persistTime, onErr
     lastSkipAt,
     skipCount,
   });
+
   const run = async (): Promise<void> => {
     for (;;) {
       await activity.idle();
       if (stopped) return;
       const pause = delayBeforeSkip(currentState());
       if (pause > 0) {
-        await sleep(pause);
+        await sleeper.sleep(pause);
         continue;
       }
+
       const targetTime = clock.wanted() as number;
       saving = persistTime?.(targetTime).catch(onError);
       await saving;
       if (stopped) return;
-      skipCount = clientTracker.lastRequestAt > lastSkipAt ? 1 : skipCount + 1;
+
+      const hadRequestSinceLastSkip = clientTracker.lastRequestAt > lastSkipAt;
+      skipCount = hadRequestSinceLastSkip ? 1 : skipCount + 1;
       lastSkipAt = performance.now();
-      await clock.leap(targetTime, waitForIdle);
+      await clock.leap(targetTime, () => waitForTimerWork(activity));
     }
   };
   void run();
+
   return {
     async stop() {
       stopped = true;
       watcher.stop();
       clock.stop();
-      wake();
+      sleeper.wake();
       await saving;
     },
   };

@@ -7,7 +7,9 @@ export class HttpdConfigError extends Error {}
 
 export interface Listener {
   readonly port: number;
+  /** The DocumentRoot: the folder whose files are served. */
   readonly root: string;
+  /** The certificate and key, if the port uses TLS. */
   readonly identity?: TlsIdentity | undefined;
 }
 
@@ -23,6 +25,8 @@ interface HttpdDirective {
 const ROOT = "/usr/local/apache2";
 const FILE = `${ROOT}/conf/httpd.conf`;
 const DEFAULT_PORT = 80;
+
+/** Returns the port of an address such as `8080` or `*:443`. */
 const portOf = (address: string): number => Number(/(?:^|:)(\d+)$/.exec(address)?.[1] ?? DEFAULT_PORT);
 
 function parseDirectives(text: string): readonly HttpdDirective[] {
@@ -67,24 +71,29 @@ export const ignoredDirectives = (files: ProcessFiles): string[] =>
 export function readListeners(files: ProcessFiles): readonly Listener[] {
   const directives = readDirectives(files);
   const ports = new Set(directives.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));
-  return [...(ports.size > 0 ? ports : [DEFAULT_PORT])].map((port): Listener => {
-    const find = (name: string): HttpdDirective | undefined =>
-      directives.find((directive) => directive.name === name && directive.virtualHostPort === port) ??
-      directives.find((directive) => directive.name === name && directive.virtualHostPort === undefined);
-    const root = absolute(find("documentroot")?.value ?? "htdocs");
-    const cert = find("sslcertificatefile");
-    if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };
-    const identity = {
-      cert: readTlsFile(files, cert, "SSLCertificateFile"),
-      key: readTlsFile(files, find("sslcertificatekeyfile") ?? cert, "SSLCertificateKeyFile"),
-    };
-    try {
-      createTlsContext(identity);
-    } catch (error) {
-      if (!(error instanceof TlsError)) throw error;
-      // Omit the cause, because the real httpd writes it only to its error log.
-      throw new HttpdConfigError("AH00016: Configuration Failed\n");
-    }
-    return { port, root, identity };
-  });
+  if (ports.size === 0) ports.add(DEFAULT_PORT);
+  return [...ports].map((port) => readListener(files, directives, port));
+}
+
+function readListener(files: ProcessFiles, directives: readonly HttpdDirective[], port: number): Listener {
+  // A directive in the port's virtual host takes precedence over a global one.
+  const find = (name: string): HttpdDirective | undefined =>
+    directives.find((directive) => directive.name === name && directive.virtualHostPort === port) ??
+    directives.find((directive) => directive.name === name && directive.virtualHostPort === undefined);
+  const root = absolute(find("documentroot")?.value ?? "htdocs");
+  const cert = find("sslcertificatefile");
+  if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };
+
+  const identity = {
+    cert: readTlsFile(files, cert, "SSLCertificateFile"),
+    key: readTlsFile(files, find("sslcertificatekeyfile") ?? cert, "SSLCertificateKeyFile"),
+  };
+  try {
+    createTlsContext(identity);
+  } catch (error) {
+    if (!(error instanceof TlsError)) throw error;
+    // Omit the cause, because the real httpd writes it only to its error log.
+    throw new HttpdConfigError("AH00016: Configuration Failed\n");
+  }
+  return { port, root, identity };
 }

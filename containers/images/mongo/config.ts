@@ -14,6 +14,7 @@ export interface MongoMember extends MongoDocument {
 }
 
 export interface MongoSetConfig extends MongoDocument {
+  /** The name of the replica set. */
   readonly _id: string;
   readonly version: number;
   /** The election term in which the configuration was created. */
@@ -44,14 +45,31 @@ function readMember(value: unknown): MongoMember {
     secondaryDelaySecs = long(0),
     votes = 1,
   } = value;
-  const baseFields = { _id, host: splitHost(host).join(":"), arbiterOnly: arbiterOnly === true, buildIndexes, hidden };
   return {
-    ...baseFields,
+    _id,
+    // Adds the default port if the host has none.
+    host: splitHost(host).join(":"),
+    arbiterOnly: arbiterOnly === true,
+    buildIndexes,
+    hidden,
     priority: arbiterOnly === true ? 0 : Number(priority ?? 1),
     tags,
     secondaryDelaySecs,
     votes: Number(votes),
   };
+}
+
+/** Throws MongoError if two members have the same ID or the same host. */
+function checkMembersAreUnique(members: readonly MongoMember[]): void {
+  for (const [i, member] of members.entries()) {
+    for (const name of ["_id", "host"] as const) {
+      const fieldValue = member[name];
+      const firstIndex = members.findIndex((other) => other[name] === fieldValue);
+      if (firstIndex === i) continue;
+      const reason = `Found two member configurations with same ${name} field, members.${firstIndex}.${name} == members.${i}.${name} == ${fieldValue}`;
+      throw new MongoError("InvalidReplicaSetConfig", reason);
+    }
+  }
 }
 
 /** Validates a client's configuration and applies defaults. Throws MongoError. */
@@ -64,16 +82,8 @@ export function readConfig(value: unknown, replicaSetName: string, now: number):
     );
   if (!Array.isArray(value.members)) throw missingFieldError("ReplSetConfig.members");
   const members = value.members.map(readMember);
-  for (const [i, { _id, host }] of members.entries())
-    for (const [name, fieldValue] of [
-      ["_id", _id],
-      ["host", host],
-    ] as const) {
-      const firstIndex = members.findIndex((member) => member[name] === fieldValue);
-      if (firstIndex === i) continue;
-      const reason = `Found two member configurations with same ${name} field, members.${firstIndex}.${name} == members.${i}.${name} == ${fieldValue}`;
-      throw new MongoError("InvalidReplicaSetConfig", reason);
-    }
+  checkMembersAreUnique(members);
+
   const { version = 1, settings } = value;
   const defaults = {
     chainingAllowed: true,

@@ -9,6 +9,7 @@ interface MemberProbeResult {
   readonly host: string;
   /** The ID of the server that responded. */
   readonly id?: string;
+  /** Why the member does not count towards the quorum. Absent if the member counts. */
   readonly problem?: string;
 }
 
@@ -17,13 +18,9 @@ async function probeMember(process: Process, host: string, set: string): Promise
     const client = await MongoClient.connect(process, ...splitHost(host));
     try {
       const { id, set: remoteSet } = await client.runCommand("admin", { replSetTest: 1 });
-      const problem =
-        remoteSet === set
-          ? {}
-          : {
-              problem: `Our set name of ${set} does not match the remote host's set name of ${String(remoteSet ?? "")}`,
-            };
-      return { host, id: String(id), ...problem };
+      if (remoteSet === set) return { host, id: String(id) };
+      const problem = `Our set name of ${set} does not match the remote host's set name of ${String(remoteSet ?? "")}`;
+      return { host, id: String(id), problem };
     } finally {
       client.close();
     }
@@ -55,7 +52,7 @@ export async function checkQuorum(
     },
   });
   await child.exited;
-  const command = isInitial ? "replSetInitiate" : "replSetReconfig";
+
   const ownResult = probeResults.find((answer) => answer.id === serverId);
   if (!ownResult) {
     const configLabel = `{version: ${config.version}, term: ${config.term}} for replica set ${config._id}`;
@@ -64,6 +61,8 @@ export async function checkQuorum(
       `No host described in new configuration with ${configLabel} maps to this node`,
     );
   }
+
+  const command = isInitial ? "replSetInitiate" : "replSetReconfig";
   const failed = probeResults.filter(({ problem }) => problem);
   const failureList = failed.map(({ host, problem }) => `${host} failed with ${problem}`).join(", ");
   if (isInitial && failed.length > 0)
@@ -71,13 +70,12 @@ export async function checkQuorum(
       "NodeNotFound",
       `${command} quorum check failed because not all proposed set members responded affirmatively: ${failureList}`,
     );
-  if (2 * failed.length >= probeResults.length)
+  const responders = probeResults.filter(({ problem }) => !problem).map(({ host }) => host);
+  const majority = Math.floor(probeResults.length / 2) + 1;
+  if (responders.length < majority)
     throw new MongoError(
       "NodeNotFound",
-      `${command} quorum check failed because not enough voting nodes responded; required ${Math.floor(probeResults.length / 2) + 1} but only the following ${probeResults.length - failed.length} voting nodes responded: ${probeResults
-        .filter(({ problem }) => !problem)
-        .map(({ host }) => host)
-        .join(", ")}; the following nodes did not respond affirmatively: ${failureList}`,
+      `${command} quorum check failed because not enough voting nodes responded; required ${majority} but only the following ${responders.length} voting nodes responded: ${responders.join(", ")}; the following nodes did not respond affirmatively: ${failureList}`,
     );
   return ownResult.host;
 }

@@ -20,12 +20,12 @@ export const specialType = (value: MongoValue): string | undefined => {
 
 export const long = (value: number): MongoDocument => ({ $numberLong: String(value) });
 export const date = (ms: number): MongoDocument => ({ $date: new Date(ms).toISOString() });
-export const objectId = (now: number): MongoDocument => ({
-  $oid:
-    Math.floor(now / 1000)
-      .toString(16)
-      .padStart(8, "0") + randomBytes(8).toString("hex"),
-});
+
+/** Generates an ObjectId: a 4-byte timestamp in seconds, followed by 8 random bytes. */
+export function objectId(now: number): MongoDocument {
+  const seconds = Math.floor(now / 1000);
+  return { $oid: seconds.toString(16).padStart(8, "0") + randomBytes(8).toString("hex") };
+}
 
 /** Unwraps an Extended JSON value to its string or number, for comparison. */
 const unwrapSpecialType = (value: MongoValue): MongoValue =>
@@ -40,5 +40,6 @@ export function compare(a: MongoValue, b: MongoValue): number | undefined {
   const right = unwrapSpecialType(b);
   if (typeof left === "number" && typeof right === "number") return left - right;
   if (typeof left !== "string" || typeof right !== "string" || specialType(a) !== specialType(b)) return undefined;
-  return left < right ? -1 : Number(left > right);
+  if (left === right) return 0;
+  return left < right ? -1 : 1;
 }

@@ -17,12 +17,18 @@ interface BinlogRequest {
 
 export interface BinlogSummary {
   readonly serverId: string;
+  /** The origin (the server's part of a GTID) of the source's next transaction. It changes when the log is reset. */
   readonly origin: string;
+  /** The prefix that all origins of the source share. */
   readonly originPrefix: string;
   readonly file: string;
+  /** The position of the oldest entry. */
   readonly start: number;
+  /** The last executed transaction of each origin. */
   readonly executed: readonly Gtid[];
+  /** The transactions that are no longer in the log. */
   readonly purged: readonly Gtid[];
+  /** Why the replica cannot read the log. */
   readonly error?: string;
 }
 
@@ -31,6 +37,7 @@ export interface BinlogBatch {
   readonly error?: string;
 }
 
+/** Returns an error message if the session cannot read the binary log. */
 function checkAccess({ server, user }: SqlSession): string | undefined {
   if (!isGranted(user, "REPLICATION SLAVE"))
     return "Access denied; you need (at least one of) the REPLICATION SLAVE privilege(s) for this operation";
@@ -77,6 +84,7 @@ export async function sendBinlog(
   const batch = readBatch(session, position);
   await channel.send(batch);
   if (batch.entries.length > 0 || batch.error) return;
+
   const { stream } = channel.connection;
   const onClose = (done: () => void) => {
     stream.once("close", done);

@@ -3,6 +3,7 @@ import { NginxConfigError, type NginxDirective } from "./config.js";
 import { DIRECTIVES } from "./directives.js";
 
 interface DirectiveRule {
+  /** The blocks in which the directive is allowed, such as `http` or `server`. */
   readonly blocks: ReadonlySet<string>;
   /**
    * The allowed arguments. Each digit is an allowed count, so `12` means one or two. `1+` means at least one, `flag`
@@ -11,14 +12,23 @@ interface DirectiveRule {
   readonly syntax: string;
 }
 
+/** The rules for each directive name. A directive can have a different syntax in different blocks. */
 const rules = new Map<string, DirectiveRule[]>();
-for (const [blocks, forms] of Object.entries(DIRECTIVES))
-  for (const [syntax, names] of Object.entries(forms))
-    for (const name of names.split(" "))
-      rules.set(name, [...(rules.get(name) ?? []), { blocks: new Set(blocks.split(" ")), syntax }]);
+for (const [blocks, namesBySyntax] of Object.entries(DIRECTIVES)) {
+  for (const [syntax, names] of Object.entries(namesBySyntax)) {
+    const rule: DirectiveRule = { blocks: new Set(blocks.split(" ")), syntax };
+    for (const name of names.split(" ")) rules.set(name, [...(rules.get(name) ?? []), rule]);
+  }
+}
 
 /** Blocks whose contents are not validated. */
 const UNCHECKED_BLOCKS = new Set(["types", "map", "geo", "split_clients", "charset_map", "mail", "stream"]);
+
+function allowsArgumentCount(syntax: string, count: number): boolean {
+  if (syntax === "flag") return count === 1;
+  if (syntax.endsWith("+")) return count >= Number.parseInt(syntax, 10);
+  return syntax.includes(String(count));
+}
 
 /**
  * Returns nginx's error message if a directive is unknown, not allowed in `context`, or has invalid arguments. Source:
@@ -29,18 +39,16 @@ function validateDirective({ name, args, block }: NginxDirective, context: strin
   if (!candidates) return `unknown directive "${name}"`;
   const rule = candidates.find(({ blocks }) => blocks.has(context));
   if (!rule) return `"${name}" directive is not allowed here`;
-  const syntax = rule.syntax.replace("{", "");
+
   const takesBlock = rule.syntax.includes("{");
   if (!takesBlock && block) return `directive "${name}" is not terminated by ";"`;
   if (takesBlock && !block) return `directive "${name}" has no opening "{"`;
-  let hasValidArgCount: boolean;
-  if (syntax === "flag") hasValidArgCount = args.length === 1;
-  else if (syntax.endsWith("+")) hasValidArgCount = args.length >= Number.parseInt(syntax, 10);
-  else hasValidArgCount = syntax.includes(String(args.length));
-  if (!hasValidArgCount) return `invalid number of arguments in "${name}" directive`;
-  return syntax !== "flag" || /^(?:on|off)$/i.test(args[0])
-    ? undefined
-    : `invalid value "${args[0]}" in "${name}" directive, it must be "on" or "off"`;
+
+  const syntax = rule.syntax.replace("{", "");
+  if (!allowsArgumentCount(syntax, args.length)) return `invalid number of arguments in "${name}" directive`;
+  if (syntax === "flag" && !/^(?:on|off)$/i.test(args[0]))
+    return `invalid value "${args[0]}" in "${name}" directive, it must be "on" or "off"`;
+  return undefined;
 }
 
 /** Validates directives and their nested blocks. Throws NginxConfigError. */

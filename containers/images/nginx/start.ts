@@ -19,9 +19,10 @@ export async function logStartupError(process: Process, text: string, level = "e
 /** The folders for temporary files, in the order in which nginx makes them. */
 const TEMP_FOLDERS_BY_DIRECTIVE = {
   client_body_temp_path: "client_temp",
-  ...Object.fromEntries(
-    ["proxy", "fastcgi", "uwsgi", "scgi"].map((moduleName) => [`${moduleName}_temp_path`, `${moduleName}_temp`]),
-  ),
+  proxy_temp_path: "proxy_temp",
+  fastcgi_temp_path: "fastcgi_temp",
+  uwsgi_temp_path: "uwsgi_temp",
+  scgi_temp_path: "scgi_temp",
 };
 const CACHE = "/var/cache/nginx";
 const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EIO: 5, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
@@ -64,11 +65,11 @@ const TRIES = 5;
 const PAUSE_MS = 500;
 
 /**
- * Binds the ports, retrying for a while if they are in use. Throws NginxConfigError. Source: ngx_connection.c
- * ngx_open_listening_sockets.
+ * Calls `open` to bind the ports, and retries for a while if they are in use. Returns the result of `open`: a function
+ * that closes the ports. Throws NginxConfigError. Source: ngx_connection.c ngx_open_listening_sockets.
  */
 export async function openPorts(process: Process, open: () => () => void, isAlpine: boolean): Promise<() => void> {
-  for (let i = 0; i < TRIES; i++)
+  for (let attempt = 0; attempt < TRIES; attempt++) {
     try {
       return open();
     } catch (error) {
@@ -79,5 +80,6 @@ export async function openPorts(process: Process, open: () => () => void, isAlpi
       await notice(process, "try again to bind() after 500ms");
       await process.sleep(PAUSE_MS);
     }
+  }
   throw new NginxConfigError("still could not bind()");
 }

@@ -22,6 +22,7 @@ function parseConfigFile(text: string): [name: string, value: string][] {
 export function readPostgresSettings(process: Process, args: readonly string[], folder: string): Map<string, string> {
   const fromArgs = new Map<string, string>();
   for (const arg of args) {
+    // Matches `name=value`, optionally preceded by `-c` or `--`.
     const [, name, value] = /^(?:-c ?|--)?([\w.-]+)=(.*)$/s.exec(arg) ?? [];
     if (name) fromArgs.set(name.toLowerCase().replaceAll("-", "_"), value);
   }
@@ -32,7 +33,7 @@ export function readPostgresSettings(process: Process, args: readonly string[], 
   return new Map([["listen_addresses", "localhost"], ...parseConfigFile(`${config}\n${overrides}`), ...fromArgs]);
 }
 
-/** Names the settings, flags, variables and files that a real server would act on, and the simulated one does not. */
+/** Lists the settings, flags, variables and files that affect a real server, but that the simulated server ignores. */
 export function listIgnoredSettings(process: Process, settings: ReadonlyMap<string, string>, folder: string): string[] {
   const { files, args } = process;
   const isSimulated = (name: string, value: string): boolean => {

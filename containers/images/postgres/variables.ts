@@ -12,7 +12,7 @@ const EFFECTIVE = [
   /^default_(?:tablespace=|table_access_method=heap|(?:with_oids|transaction_read_only)=(?:off|false))$/i,
   /^(?:check_function_bodies|row_security|xmloption)=/,
 ];
-/** The settings that are ignored with a warning. A setting that matches neither this nor `EFFECTIVE` is refused. */
+/** The settings that are ignored with a warning. A setting that is neither tolerated nor effective is an error. */
 const TOLERATED = /^(?:\w+_timeout|client_encoding|client_min_messages|default_table\w+|default_with_oids)=/;
 
 export async function executePostgresSet(session: SqlSession, tokens: SqlTokens): Promise<SqlReply> {

@@ -10,14 +10,19 @@ const DATA = "/bitnami/redis/data";
 const EMPTY_PASSWORD_ERROR =
   "The REDIS_PASSWORD environment variable is empty or not set. Set the environment variable ALLOW_EMPTY_PASSWORD=yes to allow the container to be started with blank passwords. This is only recommended for development.";
 
-const logLine = (process: Process, level: string, text: string): Promise<void> =>
-  process.stdout.write(`redis ${new Date(process.now()).toISOString().slice(11, 22)} ${level.padEnd(5)} ==> ${text}\n`);
+function logLine(process: Process, level: string, text: string): Promise<void> {
+  // The time of day with hundredths of a second, such as `09:30:15.25`.
+  const time = new Date(process.now()).toISOString().slice(11, 22);
+  return process.stdout.write(`redis ${time} ${level.padEnd(5)} ==> ${text}\n`);
+}
 
+/** Returns a flag followed by its values, or an empty list if a value is missing or empty. */
+const option = (name: string, ...values: readonly (string | undefined)[]): readonly string[] =>
+  values.every((value) => value) ? [name, ...(values as readonly string[])] : [];
+
+/** Translates the environment variables into flags, and replaces the process with `redis-server`. */
 export const run: Program = async (process) => {
   const { env } = process;
-  // Returns the flag with its values, or nothing if a value is missing or empty.
-  const option = (name: string, ...values: readonly (string | undefined)[]): readonly string[] =>
-    values.every((value) => value) ? [name, ...(values as readonly string[])] : [];
   if (!env.get("REDIS_PASSWORD") && env.get("ALLOW_EMPTY_PASSWORD") !== "yes") {
     await logLine(process, "ERROR", EMPTY_PASSWORD_ERROR);
     return 1;

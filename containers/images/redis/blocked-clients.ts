@@ -46,8 +46,11 @@ export class BlockedClients {
           resolve(reply);
         },
       };
-      const cancelTimeout =
-        ms > 0 ? this.process.after(ms, () => this.waiters.delete(waiter) && resolve(onTimeout())) : undefined;
+      const expire = (): void => {
+        const wasWaiting = this.waiters.delete(waiter);
+        if (wasWaiting) resolve(onTimeout());
+      };
+      const cancelTimeout = ms > 0 ? this.process.after(ms, expire) : undefined;
       this.waiters.add(waiter);
     });
   }

@@ -5,6 +5,7 @@ import { type FindPredicate, type FindWalk, readExpression } from "./find/expres
 
 interface VisitContext {
   readonly process: Process;
+  /** The options and state of the search, which the expression can change. */
   readonly walk: FindWalk;
   readonly predicate: FindPredicate;
   readonly startPath: string;
@@ -24,14 +25,19 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
     walk.code = 1;
     return;
   }
+
   const evaluate = async (): Promise<void> => {
     if (depth >= walk.minDepth) await predicate({ path, stat, depth, startPath });
   };
+
+  // Evaluating `-prune` sets this flag.
   walk.isPruned = false;
   if (!walk.isDepthFirst) await evaluate();
   // `-prune` has no effect with `-depth`.
   const isPruned = walk.isPruned && !walk.isDepthFirst;
-  if (stat.kind === "directory" && depth < walk.maxDepth && !isPruned && !excluded.has(files.real(path))) {
+  const shouldDescend =
+    stat.kind === "directory" && depth < walk.maxDepth && !isPruned && !excluded.has(files.real(path));
+  if (shouldDescend) {
     const names = await tryOrReport(process, path, () => files.names(path));
     if (!names) walk.code = 1;
     for (const name of names ?? []) {
@@ -48,7 +54,9 @@ export const find: Program = async (process) => {
   if (/^-[HLP]$/.test(args[0] ?? "")) args.shift();
   // The expression starts at the first option, `!` or `(`. The arguments before it are paths.
   const expressionStart = args.findIndex((word) => /^-.|^[!(]$/.test(word));
-  const paths = expressionStart < 0 ? args.splice(0) : args.splice(0, expressionStart);
+  const pathCount = expressionStart < 0 ? args.length : expressionStart;
+  const paths = args.slice(0, pathCount);
+
   const walk: FindWalk = {
     maxDepth: Number.POSITIVE_INFINITY,
     minDepth: 0,
@@ -59,12 +67,13 @@ export const find: Program = async (process) => {
     code: 0,
     finalizers: [],
   };
-  const predicate = readExpression(process, args, walk);
+  const predicate = readExpression(process, args.slice(pathCount), walk);
+
   // With -xdev, do not enter mount points, except those that are starting points.
   const excludedDirs = new Set(walk.isOneDevice ? process.files.mounts().map(({ path }) => path) : []);
   for (const path of paths.length > 0 ? paths : ["."]) {
     if (walk.shouldQuit) break;
-    excludedDirs.delete(process.files.kind(path) ? process.files.real(path) : "");
+    if (process.files.kind(path)) excludedDirs.delete(process.files.real(path));
     await visit({ process, walk, predicate, startPath: path, followLinks, excluded: excludedDirs }, path, 0);
   }
   for (const flush of walk.finalizers) await flush();

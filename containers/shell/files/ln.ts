@@ -14,33 +14,37 @@ export const ln: Program = async (process) => {
   const { rest } = options;
   if (rest.length === 0) throw new UsageError("missing file operand");
   // With only one operand, the link is created in the working directory.
-  const [targets, destination] = rest.length === 1 ? [rest, "."] : [rest.slice(0, -1), rest[rest.length - 1]];
+  const targets = rest.length === 1 ? rest : rest.slice(0, -1);
+  const destination = rest.length === 1 ? "." : rest[rest.length - 1];
   const isLink = lstatIfExists(files, destination)?.kind === "link";
-  const intoFolder = files.kind(destination) === "directory" && !options.has("T") && !(options.has("n") && isLink);
+  const treatsDestinationAsFile = options.has("T") || (options.has("n") && isLink);
+  const intoFolder = files.kind(destination) === "directory" && !treatsDestinationAsFile;
   const isSoft = options.has("s");
   const pathOf = (target: string): string => (intoFolder ? join(destination, baseName(target)) : destination);
-  return forEachOperand(
-    process,
-    targets,
-    async (target) => {
-      const path = pathOf(target);
-      // Throws if the target of a hard link is missing, before -f removes anything.
-      if (!isSoft) files.lstat(target);
-      if (options.has("f") && lstatIfExists(files, path)) files.remove(path);
-      if (isSoft)
-        files.makeLink(
-          path,
-          options.has("r") ? relativePath(files.real(parentOf(path)), realPath(files, target, "any")) : target,
-        );
-      else files.hardLink(path, target);
-      if (options.has("v")) await process.stdout.write(`'${path}' -> '${target}'\n`);
-    },
-    (target, text) => {
-      const isMissing = !isSoft && !lstatIfExists(files, target);
-      if (!isGnu(files)) return `${isMissing ? target : pathOf(target)}: ${text}`;
-      if (isMissing) return `failed to access '${target}': ${text}`;
-      if (!isSoft && files.kind(target) === "directory") return `${target}: hard link not allowed for directory`;
-      return `failed to create ${isSoft ? "symbolic" : "hard"} link '${pathOf(target)}': ${text}`;
-    },
-  );
+
+  const createLink = async (target: string): Promise<void> => {
+    const path = pathOf(target);
+    // Throws if the target of a hard link is missing, before -f removes anything.
+    if (!isSoft) files.lstat(target);
+    if (options.has("f") && lstatIfExists(files, path)) files.remove(path);
+    if (isSoft) {
+      const linkText = options.has("r")
+        ? relativePath(files.real(parentOf(path)), realPath(files, target, "any"))
+        : target;
+      files.makeLink(path, linkText);
+    } else {
+      files.hardLink(path, target);
+    }
+    if (options.has("v")) await process.stdout.write(`'${path}' -> '${target}'\n`);
+  };
+
+  const formatError = (target: string, text: string): string => {
+    const isMissing = !isSoft && !lstatIfExists(files, target);
+    if (!isGnu(files)) return `${isMissing ? target : pathOf(target)}: ${text}`;
+    if (isMissing) return `failed to access '${target}': ${text}`;
+    if (!isSoft && files.kind(target) === "directory") return `${target}: hard link not allowed for directory`;
+    return `failed to create ${isSoft ? "symbolic" : "hard"} link '${pathOf(target)}': ${text}`;
+  };
+
+  return forEachOperand(process, targets, createLink, formatError);
 };

@@ -10,13 +10,14 @@ import { isGnu } from "../users.js";
 export function makeFolders(files: ProcessFiles, path: string, mode?: number): readonly string[] {
   const createdPaths: string[] = [];
   const names = path.split("/");
-  for (let i = 1; i <= names.length; i++) {
-    const prefixPath = names.slice(0, i).join("/");
-    if (prefixPath === "" || names[i - 1] === "" || files.kind(prefixPath) === "directory") continue;
-    if (files.kind(prefixPath) === "file") throw new SystemError(i < names.length ? "ENOTDIR" : "EEXIST");
+  for (const [i, name] of names.entries()) {
+    const prefixPath = names.slice(0, i + 1).join("/");
+    const isLast = i === names.length - 1;
+    if (name === "" || files.kind(prefixPath) === "directory") continue;
+    if (files.kind(prefixPath) === "file") throw new SystemError(isLast ? "EEXIST" : "ENOTDIR");
     files.makeFolder(prefixPath);
     createdPaths.push(prefixPath);
-    if (mode !== undefined && i === names.length) files.setMode(prefixPath, mode);
+    if (mode !== undefined && isLast) files.setMode(prefixPath, mode);
   }
   return createdPaths;
 }

@@ -31,13 +31,15 @@ const FAILED = 255;
 export const mount: Program = async (process) => {
   const options = readOptions(process.args, "art:o:B,bind");
   const [device, path] = options.rest;
-  const [type, settings = ""] = [options.value("t"), options.value("o")];
+  const type = options.value("t");
+  const settings = options.value("o") ?? "";
   if (device === undefined) {
     await process.stdout.write(formatMounts(process, type));
     return 0;
   }
   if (!hasCapability(process, "SYS_ADMIN")) throw new CommandError("permission denied (are you root?)");
   if (path === undefined) throw new CommandError(`can't find ${device} in /etc/fstab`);
+
   const isBindMount = options.has("B") || settings.split(",").some((word) => word === "bind" || word === "rbind");
   try {
     if (!isBindMount && type !== "tmpfs") throw new SystemError("ENODEV", notSimulatedMessage("this file system"));
@@ -60,7 +62,7 @@ export const umount: Program = async (process) => {
   const { rest } = readOptions(process.args, "rlfdt:");
   const mayChange = hasCapability(process, "SYS_ADMIN");
   let code = 0;
-  for (const path of rest)
+  for (const path of rest) {
     try {
       if (!mayChange) throw new SystemError("EPERM");
       process.files.unmount(path);
@@ -69,5 +71,6 @@ export const umount: Program = async (process) => {
       await printError(process, `can't unmount ${path}: ${error.message}`);
       code = 1;
     }
+  }
   return rest.length === 0 ? 1 : code;
 };

@@ -3,6 +3,10 @@ import type { Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
 
+/** Removes trailing slashes, but leaves the path `/` unchanged. */
+const trimTrailingSlashes = (path: string): string => path.replace(/(?<=.)\/+$/, "");
+const removeLastComponent = (path: string): string => path.replace(/\/+[^/]*$/, "");
+
 export const rmdir: Program = async (process) => {
   const options = readOptions(process.args, "p,parents i,ignore-fail-on-non-empty");
   if (options.rest.length === 0) throw new UsageError("missing operand");
@@ -10,15 +14,16 @@ export const rmdir: Program = async (process) => {
     process,
     options.rest,
     (path) => {
-      let current = path.replace(/(?<=.)\/+$/, "");
+      let current = trimTrailingSlashes(path);
       try {
         process.files.removeFolder(current);
         while (options.has("p") && current.includes("/")) {
-          current = current.replace(/\/+[^/]*$/, "");
+          current = removeLastComponent(current);
           if (current !== "") process.files.removeFolder(current);
         }
       } catch (error) {
-        if (!(error instanceof SystemError && error.code === "ENOTEMPTY" && options.has("i"))) throw error;
+        const isIgnored = options.has("i") && error instanceof SystemError && error.code === "ENOTEMPTY";
+        if (!isIgnored) throw error;
       }
     },
     (path, text) => `'${path}': ${text}`,

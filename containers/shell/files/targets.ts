@@ -22,11 +22,13 @@ export function sourcesAndTarget({ files }: Process, options: CommandOptions): T
         ? `missing destination file operand after '${destination}'`
         : "missing file operand",
     );
+
+  // With `-T`, the destination is never treated as a folder.
   const isFolder =
     !options.has("T") && (folder !== undefined || sources.length > 1 || files.kind(destination) === "directory");
-  if (isFolder && isGnu(files) && files.kind(destination) !== "directory")
-    throw new UsageError(
-      `target '${destination}': ${new SystemError(files.kind(destination) ? "ENOTDIR" : "ENOENT").message}`,
-    );
+  if (isFolder && isGnu(files) && files.kind(destination) !== "directory") {
+    const reason = new SystemError(files.kind(destination) ? "ENOTDIR" : "ENOENT").message;
+    throw new UsageError(`target '${destination}': ${reason}`);
+  }
   return { sources, destination, isFolder };
 }

@@ -11,6 +11,7 @@ export const touch: Program = async (process) => {
   const options = readOptions(process.args, "c,no-create h,no-dereference d,date: r,reference: amt:");
   const { files } = process;
   if (options.rest.length === 0) throw new UsageError("missing file operand");
+
   const [date, stamp, reference] = ["d", "t", "r"].map(options.value);
   const text = date ?? (stamp === undefined ? undefined : yearLast(stamp));
   let time: number | undefined;
@@ -18,6 +19,7 @@ export const touch: Program = async (process) => {
   else if (text === undefined) time = process.now();
   else time = parseDate(text, process.now(), parseTimeZone(process.env.get("TZ")));
   if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
+
   return forEachOperand(process, options.rest, (path) => {
     if (!files.kind(path)) {
       if (options.has("c")) return;

@@ -19,20 +19,19 @@ async function draw(drawing: Drawing, path: string, indent: string, depth: numbe
   const { process, count, showsHidden, isFoldersOnly } = drawing;
   const { files } = process;
   if (depth >= drawing.maxDepth) return;
-  const visibleNames = files
-    .names(path)
-    .filter(
-      (name) =>
-        (showsHidden || !name.startsWith(".")) &&
-        (!isFoldersOnly || files.lstat(join(path, name)).kind === "directory"),
-    );
+  const isVisible = (name: string): boolean => {
+    if (name.startsWith(".") && !showsHidden) return false;
+    return !isFoldersOnly || files.lstat(join(path, name)).kind === "directory";
+  };
+  const visibleNames = files.names(path).filter(isVisible);
+
   for (const [i, name] of visibleNames.entries()) {
     const childPath = join(path, name);
     const isLast = i === visibleNames.length - 1;
     const { kind } = files.lstat(childPath);
-    await process.stdout.write(
-      `${indent}${isLast ? "└──" : "├──"} ${name}${kind === "link" ? ` -> ${files.readLink(childPath)}` : ""}\n`,
-    );
+    const branch = isLast ? "└──" : "├──";
+    const linkTarget = kind === "link" ? ` -> ${files.readLink(childPath)}` : "";
+    await process.stdout.write(`${indent}${branch} ${name}${linkTarget}\n`);
     if (kind !== "directory") count.files++;
     else {
       count.folders++;

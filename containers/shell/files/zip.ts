@@ -19,6 +19,7 @@ export async function* streamThroughZlib(
   engine.on("error", ({ code }: NodeJS.ErrnoException) => {
     failure ??= new ZipError(code === "Z_BUF_ERROR" ? "unexpected end of file" : "invalid magic");
   });
+
   // On an error, zlib closes the stream without calling the write callback. So "close" must also end the current wait.
   let wake = (): void => {};
   engine.on("close", () => wake());
@@ -31,12 +32,15 @@ export async function* streamThroughZlib(
     );
     if (failure) throw failure;
   };
+
   try {
-    for await (const bytes of chunks)
+    for await (const bytes of chunks) {
       for (let offset = 0; offset < bytes.length; offset += INPUT_CHUNK_BYTES) {
         await runAndWait((done) => engine.write(bytes.subarray(offset, offset + INPUT_CHUNK_BYTES), () => done()));
         yield* outputChunks.splice(0);
       }
+    }
+    // After `end`, the wait finishes with the "close" event.
     await runAndWait(() => engine.end());
     yield* outputChunks.splice(0);
   } finally {

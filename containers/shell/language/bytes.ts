@@ -23,21 +23,28 @@ function lengthAt(bytes: Uint8Array, offset: number): number {
   return loose.decode(bytes.subarray(offset, offset + length)).includes("\ufffd") ? 0 : length;
 }
 
+function decodeWithInvalidBytes(bytes: Uint8Array): string {
+  let text = "";
+  let validRunStart = 0;
+  let offset = 0;
+  while (offset < bytes.length) {
+    const length = lengthAt(bytes, offset);
+    if (length > 0) {
+      offset += length;
+      continue;
+    }
+    text += loose.decode(bytes.subarray(validRunStart, offset)) + String.fromCharCode(SURROGATE_BASE + bytes[offset]);
+    offset++;
+    validRunStart = offset;
+  }
+  return text + loose.decode(bytes.subarray(validRunStart));
+}
+
 export function decode(bytes: Uint8Array): string {
   try {
     return strict.decode(bytes);
   } catch {
-    let text = "";
-    let from = 0;
-    for (let offset = 0; offset < bytes.length; ) {
-      const length = lengthAt(bytes, offset);
-      if (length === 0) {
-        text += loose.decode(bytes.subarray(from, offset)) + String.fromCharCode(SURROGATE_BASE + bytes[offset]);
-        from = offset + 1;
-      }
-      offset += length || 1;
-    }
-    return text + loose.decode(bytes.subarray(from));
+    return decodeWithInvalidBytes(bytes);
   }
 }
 

@@ -15,7 +15,7 @@ export class ShellSyntaxError extends Error {
     readonly messages: PerDialect<string>,
     readonly line: number,
     readonly isUnfinished = false,
-    /** The line with the error, which bash prints. */
+    /** The text of the line with the error, which bash prints. */
     readonly place?: string,
   ) {
     super(forDialect(messages, "ash"));
@@ -29,6 +29,7 @@ export class ShellError extends Error {
 
   constructor(
     readonly messages: PerDialect<string>,
+    /** The exit status. By default, it is 2 in dash and ash, and 1 in bash. */
     readonly status: PerDialect<number> = [2, 2, 1],
   ) {
     super(forDialect(messages, "ash"));
@@ -48,7 +49,7 @@ export class ShellExit extends Error {
   }
 }
 
-/** ^C has interrupted an interactive shell. */
+/** Thrown when Ctrl+C interrupts an interactive shell. */
 export class Interrupted extends Error {}
 
 /** Thrown by `exec`, to replace the shell with another program. */

@@ -20,6 +20,8 @@ const MAX_FIELDS = 1_000_000;
 const MAX_TEXT = 64 * 1024 * 1024;
 const BLANK = /[ \t\n]/;
 
+const escapeBackslashes = (text: string): string => text.replaceAll("\\", "\\\\");
+
 export class FieldSplitter implements FieldCollector {
   readonly fields: string[] = [];
   private text = "";
@@ -44,21 +46,11 @@ export class FieldSplitter implements FieldCollector {
     let from = 0;
     for (let index = 0; index < text.length; index++) {
       if (!this.separators.includes(text[index])) continue;
-      if (index > from) this.append(text.slice(from, index).replaceAll("\\", "\\\\"));
+      if (index > from) this.append(escapeBackslashes(text.slice(from, index)));
       from = index + 1;
-      if (BLANK.test(text[index])) {
-        if (this.hasField) {
-          this.endField();
-          this.isAfterWhitespace = true;
-        }
-      } else if (this.isAfterWhitespace) this.isAfterWhitespace = false;
-      else {
-        // A non-whitespace separator ends a field even if it is empty.
-        this.hasField = true;
-        this.endField();
-      }
+      this.handleSeparator(text[index]);
     }
-    if (from < text.length) this.append(text.slice(from).replaceAll("\\", "\\\\"));
+    if (from < text.length) this.append(escapeBackslashes(text.slice(from)));
   }
 
   endField(): void {
@@ -69,6 +61,20 @@ export class FieldSplitter implements FieldCollector {
     this.text = "";
     this.hasField = false;
     this.isAfterWhitespace = false;
+  }
+
+  private handleSeparator(separator: string): void {
+    if (BLANK.test(separator)) {
+      if (!this.hasField) return;
+      this.endField();
+      this.isAfterWhitespace = true;
+    } else if (this.isAfterWhitespace) {
+      this.isAfterWhitespace = false;
+    } else {
+      // A non-whitespace separator ends a field even if the field is empty.
+      this.hasField = true;
+      this.endField();
+    }
   }
 
   private append(text: string): void {

@@ -18,21 +18,29 @@ export function expandGlob(shell: Shell, pattern: string): string[] {
   const components = pattern.split("/").filter((component, i, all) => component !== "" || i === all.length - 1);
   for (const [i, component] of components.entries()) {
     const isLast = i === components.length - 1;
-    const separator = isLast ? "" : "/";
-    if (component === "**" && shell.extras.has("globstar"))
-      paths = paths
-        .flatMap((folder) => [folder, ...expandGlobstar(shell, folder, isLast)])
-        .filter((path) => path !== "" || !isLast);
-    else if (isGlob(shell, component))
-      paths = paths.flatMap((folder) =>
-        matchNames(shell, folder || ".", component, isLast).map((name) => folder + name + separator),
-      );
-    else paths = paths.map((folder) => folder + unquoted(component) + separator);
+    paths = expandComponent(shell, paths, component, isLast);
     if (paths.length > MAX_MATCHES) throw new OutOfMemory();
   }
   return paths.filter((path) => tryCall(() => files.lstat(path)));
 }
 
+/**
+ * Appends the matches of one path component to each of `folders`. A folder ends with a slash, or is empty for the
+ * working directory.
+ */
+function expandComponent(shell: Shell, folders: readonly string[], component: string, isLast: boolean): string[] {
+  if (component === "**" && shell.extras.has("globstar")) {
+    const paths = folders.flatMap((folder) => [folder, ...expandGlobstar(shell, folder, isLast)]);
+    return isLast ? paths.filter((path) => path !== "") : paths;
+  }
+  const separator = isLast ? "" : "/";
+  if (!isGlob(shell, component)) return folders.map((folder) => folder + unquoted(component) + separator);
+  return folders.flatMap((folder) =>
+    matchNames(shell, folder || ".", component, isLast).map((name) => folder + name + separator),
+  );
+}
+
+/** Returns the names in `folder` that match a path component. Unless the component is the last, only folders match. */
 function matchNames(shell: Shell, folder: string, component: string, isLast: boolean): string[] {
   const { extras, process } = shell;
   const { files } = process;

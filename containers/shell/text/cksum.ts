@@ -1,7 +1,7 @@
 import type { Program } from "../../program.js";
 import { eachInput, readChunks } from "../streams.js";
 
-/** The polynomial of POSIX' cksum, with the highest bit first. */
+/** The CRC-32 polynomial that POSIX specifies for cksum, written with the most significant bit first. */
 const POLYNOMIAL = 0x04c11db7;
 const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   let crc = byte << 24;
@@ -20,5 +20,7 @@ export const cksum: Program = (process) =>
     }
     // The checksum also covers the size, least significant byte first.
     for (let left = size; left > 0; left = Math.floor(left / 256)) crc = updateCrc(crc, left & 255);
-    await process.stdout.write(`${~crc >>> 0} ${size}${path === "-" ? "" : ` ${path}`}\n`);
+    const checksum = ~crc >>> 0;
+    const nameSuffix = path === "-" ? "" : ` ${path}`;
+    await process.stdout.write(`${checksum} ${size}${nameSuffix}\n`);
   });

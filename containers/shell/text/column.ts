@@ -8,19 +8,24 @@ const TAB_WIDTH = 8;
 const widthOf = (text: string): number => [...fromBinaryString(text)].length;
 const padded = (text: string, width: number): string => text + " ".repeat(Math.max(0, width - widthOf(text)));
 
+/** Splits a line at each character in `separators`, or by default at runs of spaces and tabs. */
+function splitCells(line: string, separators: string | undefined): string[] {
+  if (separators === undefined) return line.match(/[^ \t]+/g) ?? [];
+  const cells = [""];
+  for (const char of line) {
+    if (separators.includes(char)) cells.push("");
+    else cells[cells.length - 1] += char;
+  }
+  return cells;
+}
+
 /** Formats lines as a table, making each column as wide as its widest cell. */
 function formatTable(lines: readonly string[], separators: string | undefined, outputSeparator: string): string[] {
-  const rows = lines.map((line) => {
-    if (separators === undefined) return line.match(/[^ \t]+/g) ?? [];
-    const cells = [""];
-    for (const char of line) {
-      if (separators.includes(char)) cells.push("");
-      else cells[cells.length - 1] += char;
-    }
-    return cells;
-  });
+  const rows = lines.map((line) => splitCells(line, separators));
   const widths: number[] = [];
-  for (const row of rows) for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, widthOf(cell));
+  for (const row of rows) {
+    for (const [i, cell] of row.entries()) widths[i] = Math.max(widths[i] ?? 0, widthOf(cell));
+  }
   return rows.map((row) =>
     row.map((cell, i) => (i === row.length - 1 ? cell : padded(cell, widths[i]))).join(outputSeparator),
   );
@@ -28,15 +33,17 @@ function formatTable(lines: readonly string[], separators: string | undefined, o
 
 /** Arranges lines in as many columns as fit, filling each from top to bottom. */
 function fillColumns(lines: readonly string[], width: number): string[] {
-  const columnWidth = (Math.floor(Math.max(0, ...lines.map(widthOf)) / TAB_WIDTH) + 1) * TAB_WIDTH;
-  const height = Math.ceil(lines.length / Math.max(1, Math.floor(width / columnWidth)));
-  return Array.from({ length: height }, (_, i) => {
-    const row = lines.filter((_, at) => at % height === i);
-    return row
-      .map((cell, at) =>
-        at === row.length - 1 ? cell : cell + "\t".repeat(Math.ceil((columnWidth - widthOf(cell)) / TAB_WIDTH)),
-      )
-      .join("");
+  const widest = Math.max(0, ...lines.map(widthOf));
+  // A column extends to the first tab stop after the widest line.
+  const columnWidth = (Math.floor(widest / TAB_WIDTH) + 1) * TAB_WIDTH;
+  const columnCount = Math.max(1, Math.floor(width / columnWidth));
+  const rowCount = Math.ceil(lines.length / columnCount);
+
+  const padWithTabs = (cell: string): string =>
+    cell + "\t".repeat(Math.ceil((columnWidth - widthOf(cell)) / TAB_WIDTH));
+  return Array.from({ length: rowCount }, (_, rowIndex) => {
+    const row = lines.filter((_, i) => i % rowCount === rowIndex);
+    return row.map((cell, i) => (i === row.length - 1 ? cell : padWithTabs(cell))).join("");
   });
 }
 

@@ -3,20 +3,30 @@ import { readOptions } from "../options.js";
 import { mapLines } from "./bytes.js";
 import { expandNumericOption, parseCount } from "./numbers.js";
 
+const TAB_WIDTH = 8;
+
 export const fold: Program = async (process) => {
   const options = readOptions(expandNumericOption(process.args, "w"), "b,bytes s,spaces w,width:");
   const width = parseCount(options.value("w") ?? "80") || 1;
+  const countsBytes = options.has("b");
+  const wrapsAtSpaces = options.has("s");
+
   /** Finds where to wrap the part of `line` that starts at `from`. */
   const findWrapPoint = (line: string, from: number): number => {
     let column = 0;
     for (let index = from; index < line.length; index++) {
-      column += line[index] === "\t" && !options.has("b") ? 8 - (column % 8) : 1;
+      column += line[index] === "\t" && !countsBytes ? TAB_WIDTH - (column % TAB_WIDTH) : 1;
       if (column <= width) continue;
-      const space = options.has("s") ? line.lastIndexOf(" ", index - 1) + 1 : 0;
-      return Math.max(space > from ? space : index, from + 1);
+      if (wrapsAtSpaces) {
+        const lastSpace = line.lastIndexOf(" ", index - 1);
+        if (lastSpace >= from) return lastSpace + 1;
+      }
+      // Each output line takes at least one character.
+      return Math.max(index, from + 1);
     }
     return line.length;
   };
+
   return mapLines(process, options.rest, (line) => {
     let text = "";
     let from = 0;

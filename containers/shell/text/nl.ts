@@ -17,7 +17,8 @@ export const nl: Program = async (process) => {
   let number = Number(options.value("v") ?? 1);
   const blankPrefix = " ".repeat(width + separator.length);
   return mapLines(process, options.rest, (line) => {
-    if (style !== "a" && (style === "n" || line === "")) return blankPrefix + line;
+    const isNumbered = style === "a" || (style === "t" && line !== "");
+    if (!isNumbered) return blankPrefix + line;
     const text = String(number).padStart(width) + separator + line;
     number += step;
     return text;

@@ -17,6 +17,9 @@ export function checkedWidth(width: number): number {
   return width;
 }
 
-/** Rewrites an old-style first argument, as in `head -5` or `tail +5`, into the value of the option `letter`. */
+/**
+ * Rewrites an old-style first argument as the value of the option `letter`. For example, `head -5` becomes `head -n5`,
+ * and `tail +5` becomes `tail -n+5`.
+ */
 export const expandNumericOption = (args: readonly string[], letter = "n"): string[] =>
   args.map((word, i) => (i === 1 ? word.replace(/^(?:-(?=\d)|(?=\+\d))/, `-${letter}`) : word));

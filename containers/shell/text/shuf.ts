@@ -7,6 +7,10 @@ import { openOutputFile } from "../streams.js";
 import { allLines, BufferedOutput, MAX_VALUE_LENGTH, requireInput, toBinaryString } from "./bytes.js";
 import { parseCount } from "./numbers.js";
 
+/** How many lines are printed before yielding to the event loop. */
+const LINES_PER_TURN = 4096;
+
+/** Returns the lines to shuffle: the operands (`-e`), the numbers of a range (`-i`), or the lines of a file. */
 async function inputLines(
   process: Process,
   words: readonly string[],
@@ -24,22 +28,27 @@ async function inputLines(
   return Array.from({ length }, (_, i) => String(Number(from) + i));
 }
 
+/** One step of a Fisher-Yates shuffle: swaps a random line from `position` onwards into `position`, and returns it. */
+function drawWithoutRepeats(lines: string[], position: number): string {
+  const index = position + randomInt(lines.length - position);
+  [lines[index], lines[position]] = [lines[position], lines[index]];
+  return lines[position];
+}
+
 export const shuf: Program = async (process) => {
   const options = readOptions(process.args, "e,echo i,input-range: n,head-count: o,output: r,repeat z,zero-terminated");
   const terminator = options.has("z") ? "\0" : "\n";
   const lines = await inputLines(process, options.rest, options.value("i"), options.has("e"), terminator);
-  let max: number;
-  if (options.has("n")) max = parseCount(options.value("n") as string);
-  else if (options.has("r")) max = Number.POSITIVE_INFINITY;
-  else max = lines.length;
+  const allowsRepeats = options.has("r");
+  const requestedCount = options.has("n") ? parseCount(options.value("n") as string) : Number.POSITIVE_INFINITY;
+  const count = allowsRepeats && lines.length > 0 ? requestedCount : Math.min(requestedCount, lines.length);
+
   const file = openOutputFile(process, options.value("o") ?? "-");
   const output = new BufferedOutput(file);
-  for (let i = 0; i < max && lines.length > 0 && (options.has("r") || i < lines.length); i++) {
-    const index = options.has("r") ? randomInt(lines.length) : i + randomInt(lines.length - i);
-    const line = lines[index];
-    if (!options.has("r")) [lines[index], lines[i]] = [lines[i], line];
+  for (let i = 0; i < count; i++) {
+    const line = allowsRepeats ? lines[randomInt(lines.length)] : drawWithoutRepeats(lines, i);
     await output.add(line + terminator);
-    if (i % 4096 === 0) await process.turn();
+    if (i % LINES_PER_TURN === 0) await process.turn();
   }
   await output.flush();
   file.close();

@@ -53,6 +53,7 @@ export const attributesClassProtectionController: Controller = {
     volumes.addIndex(INDEX, volumeClasses);
     const inUse = (name: string): boolean =>
       claims.byIndex(INDEX, name).length > 0 || volumes.byIndex(INDEX, name).length > 0;
+
     const queue = createWorkQueue(ctx, {
       name: "vacprotection",
       reconcile: async (name) => {
@@ -68,23 +69,27 @@ export const attributesClassProtectionController: Controller = {
           .catch(ignoreErrors(isNotFound));
       },
     });
+
     const enqueue = (attributesClass: AttributesClass): void => {
       // Assume here that the class is unused. The reconcile checks whether it really is.
       if (planFinalizers(attributesClass, false)) queue.add(attributesClass.metadata.name ?? "");
     };
-    const enqueueAll = (names: readonly string[]): void => {
-      for (const name of names) queue.add(name);
+    /** Enqueues the classes that a claim or volume has stopped using. */
+    const enqueueReleased = (usedBefore: readonly string[], usedNow: readonly string[] = []): void => {
+      for (const name of usedBefore) {
+        if (!usedNow.includes(name)) queue.add(name);
+      }
     };
+
     const cleanups = [
       classes.handle({ add: enqueue, update: enqueue }),
       claims.handle({
-        update: (current, old) => enqueueAll(claimClasses(old).filter((name) => !claimClasses(current).includes(name))),
-        delete: (old) => enqueueAll(claimClasses(old)),
+        update: (current, old) => enqueueReleased(claimClasses(old), claimClasses(current)),
+        delete: (old) => enqueueReleased(claimClasses(old)),
       }),
       volumes.handle({
-        update: (current, old) =>
-          enqueueAll(volumeClasses(old).filter((name) => !volumeClasses(current).includes(name))),
-        delete: (old) => enqueueAll(volumeClasses(old)),
+        update: (current, old) => enqueueReleased(volumeClasses(old), volumeClasses(current)),
+        delete: (old) => enqueueReleased(volumeClasses(old)),
       }),
     ];
     return stoppable(...cleanups, queue.stop);

@@ -20,7 +20,7 @@ interface VolumeCapability {
   readonly index: number;
 }
 
-/** Returns why a driver refuses one of the access modes; undefined if it accepts it. */
+/** Returns the driver's error message for an access mode, or undefined if the driver accepts the mode. */
 export type AccessRule = (capability: VolumeCapability, request: ProvisionRequest) => string | undefined;
 
 /** Returns the driver's error message for the first access mode that it refuses, if any. */

@@ -70,8 +70,8 @@ export function checkEbsCreate(name: string, bytes: number, parameters: Paramete
 }
 
 /**
- * Throws if the new size is too large. The driver reports this as Internal, so the resizer retries until the request is
- * lowered.
+ * Throws if the new size is too large. The driver uses the gRPC code Internal, which the resizer treats as retryable.
+ * The resizer therefore keeps retrying until the user lowers the request.
  */
 export function checkEbsExpandSize(handle: string, bytes: number, parameters: Parameters): void {
   const error = sizeError("ModifyVolume", bytes, parameters);

@@ -14,7 +14,7 @@ export type GrpcCode =
   | "Internal"
   | "Unavailable";
 
-/** The gRPC error codes that leave open whether the driver is still working on the operation. */
+/** After an error with one of these gRPC codes, the driver may still be working on the operation. */
 const UNCERTAIN: ReadonlySet<GrpcCode> = new Set<GrpcCode>([
   "Canceled",
   "DeadlineExceeded",

@@ -16,9 +16,9 @@ export function checkSnapshotParameters(
   { accepted, prefix, code, formatError }: SnapshotParameters,
   parameters: Parameters,
 ): void {
-  const unknown = Object.keys(parameters).find(
-    (name) => !accepted.includes(name.toLowerCase()) && !(prefix !== undefined && name.startsWith(prefix)),
-  );
+  const isAccepted = (name: string): boolean =>
+    accepted.includes(name.toLowerCase()) || (prefix !== undefined && name.startsWith(prefix));
+  const unknown = Object.keys(parameters).find((name) => !isAccepted(name));
   if (unknown !== undefined) throw new DriverError(code, formatError(unknown));
 }
 

@@ -57,6 +57,8 @@ export class ExpandController {
     const volume = claim?.spec.volumeName ? this.volumes.get("", claim.spec.volumeName) : undefined;
     if (!claim || !volume || !wantsExpansion(claim, volume)) return;
     this.events.event(asClaim(claim), "Normal", "ExternalExpanding", expansionMessage(volume));
+
+    // If the volume was migrated from an in-tree plugin, record on the claim which CSI driver must resize it.
     const csiDriverName = annotation(volume, MIGRATED_TO);
     if (csiDriverName && annotation(claim, STORAGE_RESIZER) !== csiDriverName)
       await this.writer.updateClaimStatus(claim, (current) => ({

@@ -13,15 +13,20 @@ export class SlowSet {
 
   constructor(private readonly clock: Clock) {}
 
+  /** Starts a delay of `RETRY_MAX_MS` for a claim, unless the claim is already delayed. */
   begin(key: string): void {
     if (!this.delayedSince.has(key)) this.delayedSince.set(key, this.clock.now());
   }
+
   end(key: string): void {
     this.delayedSince.delete(key);
   }
-  /** Milliseconds until the claim may be retried. */
+
+  /** Returns the milliseconds until the claim may be retried. A delay that has expired is forgotten. */
   remainingMs(key: string): number {
-    const remainingMs = (this.delayedSince.get(key) ?? Number.NEGATIVE_INFINITY) + RETRY_MAX_MS - this.clock.now();
+    const since = this.delayedSince.get(key);
+    if (since === undefined) return 0;
+    const remainingMs = since + RETRY_MAX_MS - this.clock.now();
     if (remainingMs <= 0) this.end(key);
     return Math.max(0, remainingMs);
   }

@@ -27,14 +27,11 @@ const isShutDown = (pod: Pod): boolean =>
  */
 export function podHoldsClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
   if (!pod.spec.nodeName) return false;
-  return (pod.spec.volumes ?? []).some((volume) =>
-    volume.persistentVolumeClaim
-      ? volume.persistentVolumeClaim.claimName === claim.metadata.name
-      : volume.ephemeral !== undefined &&
-        !isShutDown(pod) &&
-        claimNameOf(pod, volume) === claim.metadata.name &&
-        claimIsForPod(pod, claim),
-  );
+  return (pod.spec.volumes ?? []).some((volume) => {
+    if (volume.persistentVolumeClaim) return volume.persistentVolumeClaim.claimName === claim.metadata.name;
+    if (volume.ephemeral === undefined || isShutDown(pod)) return false;
+    return claimNameOf(pod, volume) === claim.metadata.name && claimIsForPod(pod, claim);
+  });
 }
 
 /** Decides whether to add or remove a claim's protection finalizer. `pods` are the pods that refer to the claim. */

@@ -36,11 +36,13 @@ export function planUnusedCondition(
 ): PersistentVolumeClaim | undefined {
   if (!features.PersistentVolumeClaimUnusedSinceTime || claim.metadata.deletionTimestamp) return undefined;
   if (features.PersistentVolumeClaimUnusedOnlyWhenBound && claim.status?.phase !== "Bound") return undefined;
+
   const isUnused = !pods.some((pod) => usesClaim(pod, claim));
   const conditions = claim.status?.conditions ?? [];
   const index = conditions.findIndex(({ type }) => type === "Unused");
   const wasUnused = index >= 0 ? conditions[index].status === "True" : undefined;
   if (wasUnused === isUnused) return undefined;
+
   const condition = { type: "Unused", lastTransitionTime: timestamp(now), ...(isUnused ? UNUSED : IN_USE) };
   return {
     ...claim,

@@ -21,9 +21,13 @@ const SEPARATOR = Buffer.from(path.sep);
 
 /**
  * Copies a directory synchronously, preserving modes, times, symbolic links and hard links. Uses copy-on-write if the
- * filesystem supports it. Named pipes, sockets and devices are skipped. So are files that disappear during the copy, as
- * when another thread cleans up a deleted pod. Throws instead of overwriting or merging if a name already exists in the
- * target, whose filesystem may treat two source names as equal.
+ * filesystem supports it.
+ *
+ * Skips named pipes, sockets and devices. Also skips files that disappear during the copy, for example because another
+ * thread cleans up a deleted pod.
+ *
+ * Throws if a name already exists in the target, instead of overwriting or merging. This can happen if the target's
+ * filesystem treats two different source names as equal.
  */
 export function copyTree(source: string, target: string): void {
   /** The path of an existing copy of each hard-linked file, by device and inode. */
@@ -39,8 +43,9 @@ export function copyTree(source: string, target: string): void {
   function copyDirectory(from: Buffer, to: Buffer, { mode }: BigIntStats, isTop: boolean): void {
     // Read names as bytes, because they may not be valid UTF-8.
     const names = readdirSync(from, "buffer");
-    // Give the owner full access to the new directory. Otherwise it might be impossible to fill or remove.
+    // With `recursive`, the top directory may already exist.
     mkdirSync(to, { recursive: isTop });
+    // Give the owner full access to the new directory. Otherwise it might be impossible to fill or remove.
     chmodSync(to, Number(mode) | 0o700);
     for (const name of names) copy(Buffer.concat([from, SEPARATOR, name]), Buffer.concat([to, SEPARATOR, name]));
   }
@@ -48,11 +53,15 @@ export function copyTree(source: string, target: string): void {
   function copy(from: Buffer, to: Buffer, isTop = false): void {
     try {
       const stats = lstatSync(from, { bigint: true });
-      if (stats.isSymbolicLink()) symlinkSync(readlinkSync(from, "buffer"), to);
-      if (stats.isFile()) copyFile(from, to, stats);
-      else if (stats.isDirectory()) copyDirectory(from, to, stats, isTop);
-      else return;
-      utimesSync(to, stats.atime, stats.mtime);
+      if (stats.isSymbolicLink()) {
+        symlinkSync(readlinkSync(from, "buffer"), to);
+      } else if (stats.isFile()) {
+        copyFile(from, to, stats);
+        utimesSync(to, stats.atime, stats.mtime);
+      } else if (stats.isDirectory()) {
+        copyDirectory(from, to, stats, isTop);
+        utimesSync(to, stats.atime, stats.mtime);
+      }
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === "EEXIST")

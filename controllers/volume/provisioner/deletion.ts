@@ -12,7 +12,7 @@ export const diskKeys = (volume: PersistentVolume): string[] => {
   return disk ? [disk.key] : [];
 };
 
-/** Whether the volume's disk was provisioned for this very volume. */
+/** Whether the volume's disk was dynamically provisioned under this volume's name. */
 const hasOwnDisk = (volume: PersistentVolume): boolean =>
   identifyDisk(volume)?.isProvisionedAs?.(volume.metadata.name ?? "") ?? false;
 
@@ -38,8 +38,8 @@ export const shouldDelete = (volume: PersistentVolume, driver: VolumeDriver): bo
 
 /**
  * Returns the reason why a disk cannot be deleted yet, if there is one. `volumes` are all volumes that use the disk.
- * Unlike upstream, any of them that can still be mounted blocks the deletion, because its pods would get an empty
- * directory. Source: external-provisioner canDeleteVolume.
+ * Unlike upstream, the deletion is also blocked while any of these volumes can still be mounted. Otherwise, pods that
+ * mount such a volume would get an empty directory. Source: external-provisioner canDeleteVolume.
  */
 export function findDeletionBlocker(
   volumes: readonly PersistentVolume[],

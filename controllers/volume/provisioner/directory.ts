@@ -10,7 +10,7 @@ export interface Directories {
   path(volumeName: string): string;
   /** Makes the directory if it does not exist, and resolves to its path. */
   create(volumeName: string): Promise<string>;
-  /** Removes the directory with its content; a missing one is no error. */
+  /** Removes the directory and its contents. Does nothing if the directory does not exist. */
   remove(volumeName: string): Promise<void>;
   /** Removes the directory of the volume's disk, even if that directory is not named after the volume. */
   removeDisk(volume: PersistentVolume): Promise<void>;

@@ -33,7 +33,7 @@ const WORKERS = 64;
  */
 const RESYNC_DELAY_MS = 1000;
 
-/** Creates a provisioner for this process's nodes. Its informers must hide all other nodes. */
+/** Creates a provisioner for this process's nodes. The context's Node informer must contain only those nodes. */
 export const createNodeProvisioner = (drivers: Drivers): Controller => ({
   name: "node-provisioner",
   start(ctx) {
@@ -56,14 +56,16 @@ export const createNodeProvisioner = (drivers: Drivers): Controller => ({
     });
 
     const onClaim = (claim: PersistentVolumeClaim): void => {
-      if (!claim.spec.volumeName && nodes.get("", annotation(claim, SELECTED_NODE) ?? ""))
-        provisionQueue.add(keyOf(claim));
+      if (claim.spec.volumeName) return;
+      const selectedNode = nodes.get("", annotation(claim, SELECTED_NODE) ?? "");
+      if (selectedNode) provisionQueue.add(keyOf(claim));
     };
     const onVolume = (volume: PersistentVolume): void => {
       if (volume.status?.phase !== "Released" || !driverForVolume(drivers, volume)) return;
       if (nodes.list().some(({ metadata }) => volumeFitsNode(volume, metadata.labels ?? {})))
         deletionQueue.add(volume.metadata.name ?? "");
     };
+
     let resyncTimer: Timer;
     const resync = (): void => {
       resyncTimer = undefined;

@@ -1,7 +1,9 @@
 /**
- * Stores the files of volume snapshots next to the volume directories. Each snapshot's folder is named `snapshot_<hash
- * of its handle>`, which is not a valid PersistentVolume name. Copies are consistent because they are synchronous: the
- * containers' programs run in this process, and cannot write during a copy.
+ * Stores the files of volume snapshots next to the volume directories. A snapshot's folder is named `snapshot_<hash of
+ * its handle>`. That is not a valid PersistentVolume name, so it cannot collide with a volume's directory.
+ *
+ * Copies are synchronous, which makes them consistent: the containers' programs run in this process, and cannot write
+ * during a copy.
  */
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -46,6 +48,7 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
     owners: join(folder, "owners"),
   });
   const metadataFile = (folder: string): string => join(folder, "about.json");
+
   /**
    * Fills a staging folder, then renames it to `name`. If a staging folder such as `.pvc-1.gone` is left behind, the
    * cluster's next start removes it (kubelet/programs/folders.ts).
@@ -60,6 +63,7 @@ export function createSnapshotFolders(root: string, path: (volumeName: string) =
   };
   const fillVolume = (from: FolderWithOwners, to: string): void =>
     createAtomically(to, (files) => copyWithOwners(from, { ...volumeFolder(to), files }));
+
   return {
     copy: (from, to) => fillVolume(volumeFolder(from), to),
     take: (handle, volumeName, metadata) =>

@@ -8,7 +8,10 @@ import type { ContentSource } from "../driver/driver.js";
 import { DriverError } from "../driver/errors.js";
 import { volumeFitsNode } from "../match.js";
 
-/** The allowed values for each label. A node must match at least one term of the class. */
+/**
+ * One entry of a StorageClass's `allowedTopologies`: the allowed values for each node label. A node must match at least
+ * one term.
+ */
 type TopologyTerm = readonly { readonly key: string; readonly values: readonly string[] }[];
 
 /** Maps a driver's zone label, which simulated nodes may lack, to the standard zone label. */
@@ -29,7 +32,14 @@ function allowedTerms({ provisioner, parameters = {}, allowedTopologies = [] }: 
     throw new Error(
       "failed to translate storage class: cannot simultaneously set allowed topologies and zone/zones parameters",
     );
-  return [[{ key: ZONE, values: zonesParameter[1].split(",").map((zone) => zone.trim()) }]];
+  const [, zoneList] = zonesParameter;
+  return [[{ key: ZONE, values: zoneList.split(",").map((zone) => zone.trim()) }]];
+}
+
+function hashString(text: string): number {
+  let hash = 0;
+  for (const char of text) hash = (hash * 31 + char.charCodeAt(0)) >>> 0;
+  return hash;
 }
 
 /**
@@ -42,19 +52,22 @@ export function chooseNode(
   storageClass: StorageClass,
   nodes: readonly Node[],
 ): Node | undefined {
-  let hash = 0;
-  for (const c of keyOf(claim)) hash = (hash * 31 + c.charCodeAt(0)) >>> 0;
+  const hash = hashString(keyOf(claim));
   const terms = allowedTerms(storageClass);
   if (terms.length === 0) return nodes[hash % nodes.length];
-  // The hash modulo the number of terms picks a term. The quotient then picks one value for each of its labels.
+
+  // Divide the hash by the number of terms. The remainder picks a term, and the quotient picks one value for each label
+  // of that term.
   const quotient = Math.floor(hash / terms.length);
   const topology = terms[hash % terms.length].map(({ key, values }) => ({
     key,
     values: [values[quotient % values.length]],
   }));
   const matching = nodes.filter((node) => matches(node, topology));
+  if (matching.length > 0) return matching[hash % matching.length];
+
   const labels = Object.fromEntries(topology.map(({ key, values }) => [standardKey(key), values[0]]));
-  return matching[hash % matching.length] ?? { metadata: { labels }, spec: {} };
+  return { metadata: { labels }, spec: {} };
 }
 
 /**

@@ -6,7 +6,10 @@ import { pagePlugin, webAddress } from "../web.js";
 const ADDRESS = ":8181";
 const MONITOR: readonly string[] = ["until-ready", "continuously"];
 
-/** Validates `monitor`. Both of its values behave the same here, because the zone never becomes unsynced. */
+/**
+ * Validates the `monitor` property. Both of its values behave the same in mockube, because the cluster's DNS zone stays
+ * ready once it has synced.
+ */
 function checkMonitor(property: CorefileDirective): void {
   if (property.name !== "monitor") throw new CorefileError(property.line, `unknown property '${property.name}'`);
   const [type] = expectArgs(property, 1);

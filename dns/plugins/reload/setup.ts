@@ -28,8 +28,8 @@ export function reloadInterval(blocks: readonly ServerBlock[]): number | undefin
 }
 
 /**
- * Validates `reload [INTERVAL] [JITTER]`. The interval applies only to files, because ConfigMap changes take effect
- * immediately. Source: CoreDNS plugin/reload/setup.go.
+ * Validates `reload [INTERVAL] [JITTER]`. The interval applies only to a Corefile on disk. Changes to a Corefile in a
+ * ConfigMap take effect immediately. Source: CoreDNS plugin/reload/setup.go.
  */
 export const setup: PluginSetup = (directive) => {
   parseInterval(directive);

@@ -21,10 +21,13 @@ function substituteGroups(text: string, groups: readonly (string | undefined)[])
   return groups.reduce<string>((filled, group, i) => filled.replaceAll(`{${i}}`, group ?? ""), text);
 }
 
-/**
- * Counts a pattern's capture groups. With an empty alternative appended, it matches "" and returns one slot per group.
- */
-const countGroups = (pattern: RegExp): number => (new RegExp(`${pattern.source}|`).exec("")?.length ?? 1) - 1;
+function countGroups(pattern: RegExp): number {
+  // An empty alternative makes any pattern match "". The result holds the whole match, and one element for each group.
+  const match = new RegExp(`${pattern.source}|`).exec("");
+  return match ? match.length - 1 : 0;
+}
+
+/** Counts the distinct placeholders from `{0}` to `{100}`. */
 const countPlaceholders = (text: string): number => new Set(text.match(/\{(?:\d{1,2}|100)\}/g)).size;
 
 /** Reads a pattern, and checks that `to` only uses groups that exist. Throws CorefileError. */

@@ -66,7 +66,8 @@ export function rewriteAnswer(answer: DnsAnswer, responseRules: readonly Respons
     (code, rule) => (rule.kind === "rcode" && rule.from === code ? rule.to : code),
     answer.rcode,
   );
-  // If a rule clamps the TTLs, a cache can no longer count them down, so drop `aging`.
+  // `aging` lets a cache count the TTLs down. Drop it if a rule clamps the TTLs, because counting down no longer gives
+  // the right values.
   const aging = responseRules.some(({ kind }) => kind === "ttl") ? undefined : answer.aging;
   return {
     ...answer,

@@ -14,6 +14,7 @@ export interface TemplateContext {
 export interface AnswerTemplate {
   /** Throws if the template uses data that does not exist. */
   render(data: TemplateContext): string;
+  /** Whether the template uses `.Remote`, the client's address. */
   readonly dependsOnClient: boolean;
 }
 
@@ -27,6 +28,7 @@ function compileAction(action: string): TemplatePart {
   const fieldName = FIELDS.find((name) => name === field);
   if (fieldName) return (data) => data[fieldName];
   if (action === ".Question.Name") return (data) => data.Question.Name;
+
   const [, index] = /^index\s+\.Match\s+(\d+)$/.exec(action) ?? [];
   if (index !== undefined) {
     return ({ Match }) => {
@@ -35,6 +37,7 @@ function compileAction(action: string): TemplatePart {
       return Match[Number(index)];
     };
   }
+
   // Matches `.Group.name` and `index .Group "name"`.
   const [, dotted, quoted] = /^(?:\.Group\.(\w+)|index\s+\.Group\s+"([^"]*)")$/.exec(action) ?? [];
   const group = dotted ?? quoted;
@@ -58,14 +61,17 @@ export function parseTemplate(template: string): AnswerTemplate {
     if (start < 0) break;
     const end = rest.indexOf("}}", start);
     if (end < 0) throw new Error("unclosed action");
-    const inner = rest.slice(start + 2, end);
+
+    const before = rest.slice(0, start);
+    const inner = rest.slice(start + "{{".length, end);
+    const after = rest.slice(end + "}}".length);
     // `{{- ` and ` -}}` remove the adjacent whitespace.
     const trimsBefore = /^-\s/.test(inner);
     const trimsAfter = /\s-$/.test(inner);
-    const before = rest.slice(0, start);
     const literal = trimsBefore ? before.trimEnd() : before;
     parts.push(() => literal);
-    rest = trimsAfter ? rest.slice(end + 2).trimStart() : rest.slice(end + 2);
+    rest = trimsAfter ? after.trimStart() : after;
+
     const action = inner.slice(trimsBefore ? 1 : 0, trimsAfter ? -1 : undefined).trim();
     const isComment = /^\/\*.*\*\/$/s.test(action);
     if (isComment) continue;

@@ -38,10 +38,9 @@ export function metadataField(metadata: ObjectMeta, path: string): string {
   }
   if (path === "metadata.annotations" || path === "metadata.labels")
     return formatMap(mapOf(path.slice("metadata.".length)));
-  const value = path.startsWith("metadata.")
-    ? metadata[path.slice("metadata.".length) as "name" | "namespace" | "uid"]
-    : undefined;
-  return value ?? "";
+  if (!path.startsWith("metadata.")) return "";
+  const field = path.slice("metadata.".length) as "name" | "namespace" | "uid";
+  return metadata[field] ?? "";
 }
 
 const joinIPs = (list: readonly { readonly ip?: string }[] = [], single?: string): string =>
@@ -80,6 +79,7 @@ export function resourceField(
   { resources = {} }: Container,
   defaults: SomeList,
 ): string {
+  // `resource` has the form `limits.cpu` or `requests.memory`.
   const dot = resource.indexOf(".");
   const list = resource.slice(0, dot) as "limits" | "requests";
   const name = resource.slice(dot + 1);

@@ -5,7 +5,7 @@ import type { PodEnvironment } from "../types.js";
 
 type FolderContext = Pick<PodEnvironment, "folders">;
 
-/** The absolute path without `.`, `..` and a slash at the end. */
+/** Makes a path absolute, resolves `.` and `..`, and removes a trailing slash. */
 export const normalizePath = (path: string): string => posix.normalize(`/${path}`).replace(/(?<=.)\/$/, "");
 
 /** The folder of an emptyDir volume. */

@@ -32,7 +32,8 @@ export function buildHostsFile(pod: Pod, { host, domain }: PodHostname): string 
   const { spec, status } = pod;
   if (spec.hostNetwork) {
     const aliases = aliasLines(spec.hostAliases);
-    return `# Kubernetes-managed hosts file (host network).\n${nodeHosts(spec.nodeName, status?.hostIP)}${aliases.length > 0 ? joinLines(aliases) : ""}`;
+    const aliasText = aliases.length > 0 ? joinLines(aliases) : "";
+    return `# Kubernetes-managed hosts file (host network).\n${nodeHosts(spec.nodeName, status?.hostIP)}${aliasText}`;
   }
   const addresses = status?.podIPs ?? (status?.podIP ? [{ ip: status.podIP }] : []);
   return joinLines([

@@ -25,18 +25,29 @@ const milliCpuToQuota = (millis: number): number => Math.max(1000, millis * 100)
  */
 const milliCpuToShares = (millis: number): number => Math.min(262_144, Math.max(2, Math.floor((millis * 1024) / 1000)));
 
+const GUARANTEED_OOM_SCORE = -997;
+const BEST_EFFORT_OOM_SCORE = 1000;
+
+/**
+ * If a pod requests more memory than its containers do in total, each container gets an equal share of the difference.
+ * Returns that share in bytes.
+ */
+function shareOfPodRequest(spec: Pod["spec"]): number {
+  const longRunning = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
+  const containersTotal = longRunning.reduce((sum, container) => sum + memoryRequest(container), 0);
+  const surplus = Math.max(0, memoryRequest(spec) - containersTotal);
+  return Math.floor(surplus / longRunning.length);
+}
+
 /** The OOM score, from -1000 (never killed) to 1000 (killed first). Source: GetContainerOOMScoreAdjust. */
 function oomScoreAdjust({ spec, status }: Pod, container: Container, nodeMemoryBytes: number): number {
-  if (spec.priorityClassName === "system-node-critical" || status?.qosClass === "Guaranteed") return -997;
-  if (status?.qosClass === "BestEffort" || nodeMemoryBytes === 0) return 1000;
-  const longRunning = [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)];
-  // If the pod requests more memory than its containers do in total, each container gets an equal share of the
-  // difference.
-  const podLevelShare =
-    Math.max(0, memoryRequest(spec) - longRunning.reduce((sum, container) => sum + memoryRequest(container), 0)) /
-    longRunning.length;
-  const score = (bytes: number): number =>
-    1000 - Math.floor((1000 * (bytes + Math.floor(podLevelShare))) / nodeMemoryBytes);
+  if (spec.priorityClassName === "system-node-critical" || status?.qosClass === "Guaranteed")
+    return GUARANTEED_OOM_SCORE;
+  if (status?.qosClass === "BestEffort" || nodeMemoryBytes === 0) return BEST_EFFORT_OOM_SCORE;
+
+  // The more of the node's memory a container requests, the lower its score.
+  const podLevelShare = shareOfPodRequest(spec);
+  const score = (bytes: number): number => 1000 - Math.floor((1000 * (bytes + podLevelShare)) / nodeMemoryBytes);
   const containerScore = score(memoryRequest(container));
   // A sidecar must not score higher than the main container with the smallest request.
   const adjusted =

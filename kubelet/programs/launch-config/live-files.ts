@@ -9,7 +9,8 @@ export type DependencyReader = <T>(get: () => T) => T;
 
 /**
  * Returns a getter for a volume's files, which calls `build` again only when a dependency has changed. If `build`
- * returns undefined, for example after an object was deleted, the previous files stay.
+ * returns undefined, for example after an object was deleted, the previous files stay. If there are no previous files,
+ * `initial` supplies them.
  */
 export function liveFiles(
   build: (read: DependencyReader) => readonly VolumeFile[] | undefined,
@@ -19,6 +20,7 @@ export function liveFiles(
   let dependencies: { get(): unknown; readonly value: unknown }[] | undefined;
   return () => {
     if (files && dependencies?.every(({ get, value }) => get() === value)) return files;
+
     const recorded: typeof dependencies = [];
     const built = build((get) => {
       const value = get();
@@ -26,6 +28,7 @@ export function liveFiles(
       return value;
     });
     dependencies = recorded;
+
     if (!built) files ??= initial() ?? [];
     else if (!isDeepStrictEqual(built, files)) files = built;
     return files as readonly VolumeFile[];

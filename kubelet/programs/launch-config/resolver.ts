@@ -15,7 +15,7 @@ interface DNSConfig {
   readonly options: readonly PodDNSConfigOption[];
 }
 
-/** A simulated node uses the gateway of its network as name server, not the cluster's DNS. */
+/** The DNS configuration of a simulated node. Its name server is the network's gateway instead of the cluster's DNS. */
 const NODE: DNSConfig = { servers: ["172.18.0.1"], searches: [], options: [] };
 const NONE: DNSConfig = { servers: [], searches: [], options: [] };
 
@@ -37,25 +37,29 @@ function limitSearches(searches: readonly string[]): string[] {
 }
 
 function formatResolvConf({ servers, searches, options }: DNSConfig): string {
-  const lines = [
-    ...(searches.length > 0 ? [`search ${searches.join(" ")}`] : []),
-    ...servers.map((server) => `nameserver ${server}`),
-    ...(options.length > 0
-      ? [`options ${options.map(({ name, value }) => (value ? `${name}:${value}` : name)).join(" ")}`]
-      : []),
-  ];
+  const lines: string[] = [];
+  if (searches.length > 0) lines.push(`search ${searches.join(" ")}`);
+  for (const server of servers) lines.push(`nameserver ${server}`);
+  const optionTexts = options.map(({ name, value }) => (value ? `${name}:${value}` : name));
+  if (optionTexts.length > 0) lines.push(`options ${optionTexts.join(" ")}`);
   return lines.map((line) => `${line}\n`).join("");
 }
 
 export const nodeResolver = (): string => formatResolvConf(NODE);
 
+const mergeUnique = (first: readonly string[], second: readonly string[]): string[] => [
+  ...new Set([...first, ...second]),
+];
+
 export function buildResolvConf(pod: Pod, dns: PodEnvironment["dns"]): string {
   const { servers, searches, options } = configForPolicy(pod, dns);
   const podConfig = pod.spec.dnsConfig;
+  // The pod's own options replace the DNS policy's options of the same name.
+  const allOptions = [...options, ...(podConfig?.options ?? [])];
+  const optionsByName = new Map(allOptions.map((option) => [option.name, option]));
   return formatResolvConf({
-    servers: [...new Set([...servers, ...(podConfig?.nameservers ?? [])])].slice(0, LIMITS.servers),
-    searches: limitSearches([...new Set([...searches, ...(podConfig?.searches ?? [])])]),
-    // The pod's own options replace others of the same name.
-    options: [...new Map([...options, ...(podConfig?.options ?? [])].map((option) => [option.name, option])).values()],
+    servers: mergeUnique(servers, podConfig?.nameservers ?? []).slice(0, LIMITS.servers),
+    searches: limitSearches(mergeUnique(searches, podConfig?.searches ?? [])),
+    options: [...optionsByName.values()],
   });
 }

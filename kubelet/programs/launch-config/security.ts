@@ -15,13 +15,13 @@ export function securitySettings(
   podContext: PodSecurityContext = {},
 ): ContainerSecurity {
   const { privileged, capabilities } = containerContext;
-  // without a profile the container is unconfined, as mockube's nodes do not set seccompDefault
+  // Without a seccomp profile, the container is unconfined, because mockube's nodes do not set `seccompDefault`.
   const { type = "Unconfined" } = containerContext.seccompProfile ?? podContext.seccompProfile ?? {};
   return {
     ...(containerContext.readOnlyRootFilesystem ? { isRootReadOnly: true } : {}),
     ...(containerContext.allowPrivilegeEscalation === false ? { noNewPrivileges: true } : {}),
     ...(privileged ? { isPrivileged: true } : {}),
-    // containerd ignores the profile of a privileged container
+    // containerd ignores the seccomp profile of a privileged container.
     ...(type !== "Unconfined" && !privileged ? { hasSeccompFilter: true } : {}),
     ...(capabilities ? { capabilities } : {}),
   };

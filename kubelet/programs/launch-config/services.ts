@@ -31,9 +31,9 @@ function* variablesOf({ metadata, spec }: StoredService): Generator<[string, str
 }
 
 /**
- * Builds a pod's Service environment variables. Those of the API server's Service are always included. If
- * `enableServiceLinks` is true, the Services in the pod's namespace are added, and one named `kubernetes` replaces the
- * API server's.
+ * Builds a pod's Service environment variables. The API server's Service is always included. If `enableServiceLinks` is
+ * true, so are the Services in the pod's namespace. A Service named `kubernetes` in that namespace then replaces the
+ * API server's Service.
  */
 export function serviceVariables(
   services: readonly StoredService[],
@@ -42,12 +42,8 @@ export function serviceVariables(
 ): Map<string, string> {
   const isApiService = ({ metadata }: StoredService): boolean =>
     metadata.namespace === API_SERVICE.namespace && metadata.name === API_SERVICE.name;
-  const visible = new Map<string | undefined, StoredService>();
-  for (const service of services)
-    if (isApiService(service) && hasClusterIP(service)) visible.set(service.metadata.name, service);
-  if (enableServiceLinks)
-    for (const service of services)
-      if (service.metadata.namespace === namespace && hasClusterIP(service))
-        visible.set(service.metadata.name, service);
-  return new Map([...visible.values()].flatMap((service) => [...variablesOf(service)]));
+  const linkedServices = enableServiceLinks ? services.filter(({ metadata }) => metadata.namespace === namespace) : [];
+  const visible = [...services.filter(isApiService), ...linkedServices].filter(hasClusterIP);
+  const visibleByName = new Map(visible.map((service) => [service.metadata.name, service]));
+  return new Map([...visibleByName.values()].flatMap((service) => [...variablesOf(service)]));
 }

@@ -7,18 +7,23 @@ export type ListRow = readonly string[];
 /** Matches a first line such as `sep=;`, with which Excel declares the delimiter. */
 const DECLARATION = /^"?sep=(.)"?[,;\t]*(?=\n|$)/i;
 
-/** Returns the delimiter that occurs in most lines. A tie goes to the one that is less likely to be part of a cell. */
+/**
+ * Returns the delimiter that occurs in the most lines. A tie goes to the delimiter that is less likely to be part of a
+ * cell.
+ */
 function detectDelimiter(text: string): string {
-  const lines = text.replace(/"[^"]*"/g, "").split("\n");
+  const withoutQuotedText = text.replace(/"[^"]*"/g, "");
+  const lines = withoutQuotedText.split("\n");
   const [best] = [";", "\t", ","]
-    .map((delimiter) => ({ delimiter, lines: lines.filter((line) => line.includes(delimiter)).length }))
-    .sort((a, b) => b.lines - a.lines);
-  return best.lines > 0 ? best.delimiter : ",";
+    .map((delimiter) => ({ delimiter, lineCount: lines.filter((line) => line.includes(delimiter)).length }))
+    .sort((a, b) => b.lineCount - a.lineCount);
+  return best.lineCount > 0 ? best.delimiter : ",";
 }
 
 /** Parses the non-empty rows. Throws UserError with the line number if a quote is never closed. */
 export function parseRows(source: string, file: string): readonly ListRow[] {
   const text = source.replace(/\r\n?/g, "\n");
+  // The line on which the record being parsed starts, for error messages.
   let line = 1;
   try {
     return parse(text.replace(DECLARATION, ""), {

@@ -21,6 +21,7 @@ import { SpdyStream, type SpdyTransport } from "./stream.js";
 export interface SpdyHandler {
   /** Whether a stream with these headers is valid; an invalid one is reset. */
   accepts(headers: SpdyHeaders): boolean;
+  /** Called for each stream that the client has opened and `accepts` has allowed. */
   open(stream: SpdyStream): void;
   /** Called when the client has disconnected or violated the protocol. */
   close(): void;
@@ -98,8 +99,10 @@ export class SpdyConnection implements SpdyTransport {
     this.backpressure.resumeFor(stream);
   }
 
-  forget({ id }: SpdyStream, isReset: boolean): void {
-    if (this.streams.delete(id) && isReset && !this.isClosed) this.sendControl(resetFrame(id, RESET.cancel));
+  /** Removes a stream from the connection. With `shouldReset`, also tells the client that the stream is cancelled. */
+  forget({ id }: SpdyStream, shouldReset: boolean): void {
+    const wasOpen = this.streams.delete(id);
+    if (wasOpen && shouldReset && !this.isClosed) this.sendControl(resetFrame(id, RESET.cancel));
   }
 
   private onDisconnect(): void {
@@ -132,7 +135,7 @@ export class SpdyConnection implements SpdyTransport {
         break;
       }
       case "ping":
-        // echo only the client's pings, which have odd IDs. Even IDs are replies to the server's pings
+        // Echo only the client's pings, which have odd IDs. Even IDs are replies to the server's pings.
         if (frame.id % 2 === 1) this.sendControl(pingFrame(frame.id));
         break;
       case "goaway":

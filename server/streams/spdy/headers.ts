@@ -11,11 +11,19 @@ export class SpdyError extends Error {}
 
 export type SpdyHeaders = ReadonlyMap<string, string>;
 
-/** The maximum size and number of headers in one frame. */
+/** The maximum size of one frame's headers after decompression. */
 const MAX_BYTES = 64 * 1024;
+/** The maximum number of headers in one frame. */
 const MAX_HEADERS = 100;
 /** The size of zlib's window. */
 const WINDOW_BYTES = 32 * 1024;
+const ZLIB_HEADER_BYTES = 2;
+const DICTIONARY_ID_BYTES = 4;
+/** The bits of the zlib header's first byte that hold the compression method. */
+const METHOD_MASK = 0x0f;
+const METHOD_DEFLATE = 8;
+/** The bit of the zlib header's second byte that is set if a dictionary ID follows the header. */
+const FDICT_FLAG = 0x20;
 
 /**
  * Decompresses header blocks in frame order. Each flushed block ends on a byte boundary, so it can be inflated
@@ -41,19 +49,28 @@ export class HeaderReader {
     return parse(text);
   }
 
-  /** Checks the zlib header at the start of the first block, and returns the bytes after it. Source: RFC 1950. */
+  /**
+   * Checks the zlib header at the start of the first block, and initializes the window. Returns the bytes after the
+   * header. Source: RFC 1950.
+   */
   private readZlibHeader(block: Buffer): Buffer {
-    // The low 4 bits must be 8 (deflate), and the first two bytes must be a multiple of 31 (a checksum).
-    if (block.length < 6 || (block[0] & 15) !== 8 || block.readUInt16BE(0) % 31 !== 0)
-      throw new SpdyError("headers: no zlib stream");
-    // If the FDICT bit is set, a 4-byte dictionary ID follows.
-    const hasDictionary = (block[1] & 32) !== 0;
-    if (hasDictionary && block.readUInt32BE(2) !== DICTIONARY_ID) throw new SpdyError("headers: unknown dictionary");
+    const dictionaryIdEnd = ZLIB_HEADER_BYTES + DICTIONARY_ID_BYTES;
+    // As a checksum, the first two bytes must form a multiple of 31.
+    const isZlibStream =
+      block.length >= dictionaryIdEnd &&
+      (block[0] & METHOD_MASK) === METHOD_DEFLATE &&
+      block.readUInt16BE(0) % 31 === 0;
+    if (!isZlibStream) throw new SpdyError("headers: no zlib stream");
+
+    const hasDictionary = (block[1] & FDICT_FLAG) !== 0;
+    if (hasDictionary && block.readUInt32BE(ZLIB_HEADER_BYTES) !== DICTIONARY_ID)
+      throw new SpdyError("headers: unknown dictionary");
     this.window = hasDictionary ? DICTIONARY : Buffer.alloc(0);
-    return block.subarray(hasDictionary ? 6 : 2);
+    return block.subarray(hasDictionary ? dictionaryIdEnd : ZLIB_HEADER_BYTES);
   }
 }
 
+/** Parses a decompressed block: the number of headers, then each name and value as a length-prefixed string. */
 function parse(text: Buffer): SpdyHeaders {
   let offset = 0;
   const readUint32 = (): number => {
@@ -67,6 +84,7 @@ function parse(text: Buffer): SpdyHeaders {
     offset += length;
     return text.toString("utf8", offset - length, offset);
   };
+
   const count = readUint32();
   if (count > MAX_HEADERS) throw new SpdyError("too many headers");
   const headers = new Map<string, string>();
@@ -85,7 +103,10 @@ function parse(text: Buffer): SpdyHeaders {
  */
 const FLUSH = Buffer.of(0, 0, 0, 0xff, 0xff);
 
-/** Encodes header blocks as a valid zlib stream. They are short, so it uses uncompressed deflate blocks. */
+/** Starts a zlib stream that uses deflate and no preset dictionary. */
+const ZLIB_HEADER = Buffer.of(0x78, 0x01);
+
+/** Encodes header blocks as a zlib stream. Headers are short, so they are stored in uncompressed deflate blocks. */
 export class HeaderWriter {
   private isFirst = true;
 
@@ -97,11 +118,12 @@ export class HeaderWriter {
       ...[...headers].flatMap(([name, value]) => [encodeWithLength(name), encodeWithLength(value)]),
     ]);
     // The header of an uncompressed deflate block: a zero byte, the length, and the length's one's complement.
-    const block = Buffer.alloc(5);
-    block.writeUInt16LE(text.length, 1);
-    block.writeUInt16LE(~text.length & 0xffff, 3);
-    const zlibHeader = this.isFirst ? [Buffer.of(0x78, 0x01)] : [];
+    const blockHeader = Buffer.alloc(5);
+    blockHeader.writeUInt16LE(text.length, 1);
+    blockHeader.writeUInt16LE(~text.length & 0xffff, 3);
+
+    const zlibHeader = this.isFirst ? [ZLIB_HEADER] : [];
     this.isFirst = false;
-    return Buffer.concat([...zlibHeader, block, text, FLUSH]);
+    return Buffer.concat([...zlibHeader, blockHeader, text, FLUSH]);
   }
 }

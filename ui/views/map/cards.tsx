@@ -20,12 +20,12 @@ interface CardsProps {
 /** Returns the card text for a claim that a pod references but that does not exist. */
 const missingClaimText = (texts: Texts): CardText => ({ detail: texts.notThere, look: "failing" });
 
-function Card({
-  objectKey,
-  text,
-  model,
-  texts,
-}: { readonly objectKey: string; readonly text: CardText } & Pick<CardsProps, "model" | "texts">) {
+interface MapCardProps extends Pick<CardsProps, "model" | "texts"> {
+  readonly objectKey: string;
+  readonly text: CardText;
+}
+
+function Card({ objectKey, text, model, texts }: MapCardProps) {
   const { kind, name } = parseSummaryKey(objectKey);
   const { detail, look = "", icon = kind, ports, warning, selector } = text;
   const isTall = kind === "Service" || kind === "Ingress";
@@ -60,6 +60,7 @@ function Card({
 
 export function Cards({ column, cards, model, texts }: CardsProps) {
   const textsByKey = textsOf(column, model, texts);
+  // A folded card stands for several claims or volumes, and shows only their number.
   const formatCount = column === "claims" ? texts.claimCount : texts.volumeCount;
   return (
     <List class="cards" label={texts.mapColumns[column]}>

@@ -27,8 +27,8 @@ interface ProblemItem {
 }
 
 /**
- * Pods without a workload share one unnamed group. Splits that group into one entry per unready pod, and leaves other
- * groups unchanged.
+ * Splits the unnamed group, which holds all pods that have no workload, into one group per unready pod. Any other group
+ * is returned unchanged.
  */
 const splitStandalonePods = (group: WorkloadModel): readonly WorkloadModel[] =>
   group.name === ""

@@ -18,15 +18,19 @@ export function useRevealSubject(panel: RefObject<HTMLElement | null>, course: L
   /** The keys that can still trigger a scroll. After scrolling to an object, only the more important keys remain. */
   const pendingKeys = useRef(subjects);
   const shownMap = useRef<Element | null | undefined>(undefined);
+
+  // Start over whenever a step begins.
   useEffect(() => {
     pendingKeys.current = subjects;
   }, [course?.begun]);
+
   useEffect(() => {
     const map = panel.current?.querySelector(".map .lands");
     // A new map element means that the learner has returned from another view. The scroll position is lost, so start
     // over.
     if (map !== shownMap.current) pendingKeys.current = subjects;
     shownMap.current = map;
+
     for (const [i, key] of pendingKeys.current.entries()) {
       const button = map?.querySelector(`[data-choose="${key}"]:not(.reach)`);
       if (!button) continue;

@@ -10,6 +10,7 @@ import { CLAIM_LOOKS } from "../volumes.js";
 
 export interface CardText {
   readonly detail?: string;
+  /** The CSS class for the card's state, such as `failing`. */
   readonly look?: string;
   /** Overrides the default icon for the object's kind. */
   readonly icon?: string;
@@ -34,7 +35,8 @@ const TEXT_BUILDERS: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewMod
     ingresses.map(({ key, routes }) => {
       const brokenRoute = routes.find(({ isMissing }) => isMissing);
       if (brokenRoute) return [key, { detail: `${brokenRoute.name}: ${texts.notThere}`, look: "failing" }];
-      return [key, { detail: [...new Set(routes.map(({ from }) => from.split("/")[0]))].join(", ") }];
+      const hosts = new Set(routes.map(({ from }) => from.split("/")[0]));
+      return [key, { detail: [...hosts].join(", ") }];
     }),
   services: ({ services, selected }, texts) =>
     services.map(({ key, service, condition }) => [

@@ -19,13 +19,15 @@ export function Track({ strokes, height }: TrackProps) {
   const isAnchorHighlighted = ({ keys }: MapAnchor): boolean => keys.some((key) => related.has(key));
   const isLit = ({ line: { from, to } }: MapStroke): boolean =>
     related.size > 0 && isAnchorHighlighted(from) && isAnchorHighlighted(to);
-  // Each target of a policy line gets one arrowhead. Arrowheads are HTML elements, because the stretched SVG would
-  // distort them.
+
+  // Each target of a NetworkPolicy line gets one arrowhead, which is highlighted if any of its lines is. Arrowheads are
+  // HTML elements, because the stretched SVG would distort them.
   const arrowheads = new Map<string, { readonly top: number; readonly isLit: boolean }>();
   for (const stroke of strokes) {
     const { to, isPolicy } = stroke.line;
-    if (isPolicy)
-      arrowheads.set(to.id, { top: to.middle, isLit: isLit(stroke) || arrowheads.get(to.id)?.isLit === true });
+    if (!isPolicy) continue;
+    const wasLit = arrowheads.get(to.id)?.isLit === true;
+    arrowheads.set(to.id, { top: to.middle, isLit: isLit(stroke) || wasLit });
   }
   return (
     <div class="between">

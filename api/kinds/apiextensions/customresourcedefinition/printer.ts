@@ -8,13 +8,14 @@ export const definitionPrinter = objectPrinter<CustomResourceDefinition>(
     column("Scope", "string", "Cluster/Namespaced"),
     column("Versions", "string", "Served versions"),
     CREATED_AT_COLUMN,
+    // The remaining columns are shown only with `-o wide`.
     column("Group", "string", "API group", true),
     column("Kind", "string", "CustomResource kind", true),
     column("ShortNames", "string", "Short names", true),
     column("Established", "boolean", "Established status", true),
   ],
   (definition) => {
-    // a watch bookmark has no spec
+    // The object in a watch bookmark is printed too, and it has no spec.
     const { scope = "", group = "", versions, names } = definition.spec ?? {};
     const served = (versions ?? [])
       .filter((version) => version.served)

@@ -35,7 +35,10 @@ export function approvalOf(group: string, { annotations }: ObjectMeta): Approval
  */
 export function validateApproval(group: string, metadata: ObjectMeta, old?: ObjectMeta): FieldError[] {
   const approval = approvalOf(group, metadata);
-  if (!approval || (old && approvalOf(group, old)?.state === approval.state)) return [];
+  if (!approval) return [];
+  const isStateUnchanged = old && approvalOf(group, old)?.state === approval.state;
+  if (isStateUnchanged) return [];
+
   const itemPath = `metadata.annotations[${ANNOTATION}]`;
   if (approval.state === "Missing") return [required(itemPath, approval.reason)];
   return approval.state === "Invalid" ? [invalid(itemPath, metadata.annotations?.[ANNOTATION], approval.reason)] : [];

@@ -10,18 +10,19 @@ import { validateReviewVersions, validateWebhookClient } from "../../validation/
 
 const STRATEGIES = ["None", "Webhook"];
 
+function isParsableCertificate(bytes: Uint8Array): boolean {
+  try {
+    return Boolean(new X509Certificate(bytes));
+  } catch {
+    return false;
+  }
+}
+
 /** Returns an error message if a CA bundle is present but unusable. Source: client-go transport rootCertPool. */
 export function validateCABundle(bundle: string | undefined): string | undefined {
   if (!bundle) return undefined;
   const certificates = pemBlocks(bundle).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
-  const hasValidCertificate = certificates.some(({ bytes }) => {
-    try {
-      return Boolean(new X509Certificate(bytes));
-    } catch {
-      return false;
-    }
-  });
-  if (hasValidCertificate) return undefined;
+  if (certificates.some(({ bytes }) => isParsableCertificate(bytes))) return undefined;
   return certificates.length > 0
     ? "unable to load root certificates: failed to parse certificate: x509: malformed certificate"
     : "unable to load root certificates: unable to parse bytes as PEM block";
@@ -39,6 +40,7 @@ export function validateConversion(
   const clientConfig = webhook?.clientConfig;
   const reviewVersions = webhook?.conversionReviewVersions ?? [];
   const fieldPath = `${path}.webhookClientConfig`;
+
   const errors: FieldError[] = [];
   if (strategy === "") errors.push(required(`${path}.strategy`));
   else if (!STRATEGIES.includes(strategy)) errors.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
@@ -50,6 +52,7 @@ export function validateConversion(
       );
     return errors;
   }
+
   if (!clientConfig) errors.push(required(fieldPath, "required when strategy is set to Webhook"));
   else {
     const { caBundle } = clientConfig;

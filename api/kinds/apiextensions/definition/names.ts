@@ -13,11 +13,13 @@ export function validateNames(names: Partial<CustomResourceDefinitionNames>, pat
     const messages = isDNS1035Label(normalized);
     if (messages.length > 0) errors.push(invalid(`${path}.${field}`, value, prefix + messages.join(",")));
   };
-  const mixed = "may have mixed case, but should otherwise match: ";
+  const checkMixedCaseLabel = (field: string, value: string): void =>
+    checkLabel(field, value, value.toLowerCase(), "may have mixed case, but should otherwise match: ");
+
   if (plural) checkLabel("plural", plural);
   if (singular) checkLabel("singular", singular);
-  if (kind) checkLabel("kind", kind, kind.toLowerCase(), mixed);
-  if (listKind) checkLabel("listKind", listKind, listKind.toLowerCase(), mixed);
+  if (kind) checkMixedCaseLabel("kind", kind);
+  if (listKind) checkMixedCaseLabel("listKind", listKind);
   for (const [i, name] of (shortNames ?? []).entries()) checkLabel(`shortNames[${i}]`, name);
   if (kind && kind === listKind)
     errors.push(invalid(`${path}.listKind`, listKind, "kind and listKind may not be the same"));

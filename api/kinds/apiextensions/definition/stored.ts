@@ -1,7 +1,7 @@
 /**
- * Converts a CRD to upstream's storage format, to which etcd's size limit applies. That format is v1beta1 JSON, which
- * stores fields shared by all versions once. Sources: kubernetes pkg/controlplane/apiserver/apiextensions.go,
- * apiextensions-apiserver pkg/apis/apiextensions/v1beta1/types.go.
+ * Converts a CRD to the format in which upstream stores it, because etcd's size limit applies to that format. Upstream
+ * stores v1beta1 JSON, in which a field that all versions share appears only once. Sources: kubernetes
+ * pkg/controlplane/apiserver/apiextensions.go, apiextensions-apiserver pkg/apis/apiextensions/v1beta1/types.go.
  */
 
 import type { SpecAndStatus } from "../../object.js";

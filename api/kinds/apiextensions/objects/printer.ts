@@ -20,9 +20,8 @@ const AGE: CustomResourceColumnDefinition = {
 export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
   const columns: TableColumn[] = [NAME_COLUMN];
   const cells: ((object: object, ctx: PrintContext) => TableCell)[] = [];
-  for (const { name, type, format, priority, description, jsonPath: text } of definitions?.length
-    ? definitions
-    : [AGE]) {
+  const effectiveDefinitions = definitions?.length ? definitions : [AGE];
+  for (const { name, type, format, priority, description, jsonPath: text } of effectiveDefinitions) {
     const path = compileJsonPath(text);
     // An invalid JSONPath hides its column and all later columns.
     if (!path) break;

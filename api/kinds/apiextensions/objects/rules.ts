@@ -10,16 +10,16 @@ import type { Structural } from "../structural.js";
 const ratcheted = new WeakMap<ApiObject, readonly string[]>();
 
 /** Returns a function that validates objects against a schema's CEL rules, or undefined if there are no rules. */
-export const createRuleValidator = (
+export function createRuleValidator(
   schema: Structural,
-): ((object: ApiObject, old?: ApiObject) => readonly FieldError[]) | undefined =>
-  hasRules(schema)
-    ? (object, old) => {
-        const { errors, warnings } = validateRules(schema, object, old);
-        if (warnings.length > 0) ratcheted.set(object, warnings);
-        return errors;
-      }
-    : undefined;
+): ((object: ApiObject, old?: ApiObject) => readonly FieldError[]) | undefined {
+  if (!hasRules(schema)) return undefined;
+  return (object, old) => {
+    const { errors, warnings } = validateRules(schema, object, old);
+    if (warnings.length > 0) ratcheted.set(object, warnings);
+    return errors;
+  };
+}
 
 /**
  * Returns warnings for rules that the object already violated before the update. Source: apiextensions-apiserver

@@ -7,6 +7,8 @@ import { goPlain, goTypeOf, isInt } from "../../go-fmt.js";
 import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
 import { has, isMap, type JsonMap } from "./values.js";
 
+const MAX_INT32 = 0x7fffffff;
+
 /** Splits a path such as `.spec.replicas`. */
 export const partsOf = (path: string): string[] => path.replace(/^\./, "").split(".");
 
@@ -37,7 +39,7 @@ function validateReplicas(object: JsonMap, path: string): FieldError[] {
   if ("fault" in found) return [invalid(path, 0, found.fault)];
   const replicas = (found.value ?? 0) as number | bigint;
   if (replicas < 0) return [invalid(path, replicas, "should be a non-negative integer")];
-  return replicas > 0x7fffffff ? [invalid(path, replicas, `should be less than or equal to ${0x7fffffff}`)] : [];
+  return replicas > MAX_INT32 ? [invalid(path, replicas, `should be less than or equal to ${MAX_INT32}`)] : [];
 }
 
 export const validateScaleSpec = (object: JsonMap, scale: CustomResourceSubresourceScale | undefined): FieldError[] =>

@@ -16,20 +16,20 @@ const hasDirectRules = (props: JSONSchemaProps): boolean => (props["x-kubernetes
 
 /** Whether any of these raw subschemas, such as the branches of an `allOf`, contains rules. */
 function containsRules(parts: readonly JSONSchemaProps[] | undefined): boolean {
-  return (
-    parts?.some((part) => {
-      const { properties = {}, additionalProperties: additional, items, allOf } = part;
-      const children = [...Object.values(properties), additional, items].filter(
-        (subschema): subschema is JSONSchemaProps => typeof subschema === "object" && !Array.isArray(subschema),
-      );
-      return hasDirectRules(part) || containsRules(allOf) || containsRules(children);
-    }) ?? false
-  );
+  if (!parts) return false;
+  return parts.some((part) => {
+    const { properties = {}, additionalProperties: additional, items, allOf } = part;
+    const children = [...Object.values(properties), additional, items].filter(
+      (subschema): subschema is JSONSchemaProps => typeof subschema === "object" && !Array.isArray(subschema),
+    );
+    return hasDirectRules(part) || containsRules(allOf) || containsRules(children);
+  });
 }
 
 export function findSchemasWithRules(schema: Structural): SchemasWithRules {
   const nodes = new Set<Structural>();
   let hasRulesOutsideAllOf = false;
+  // Adds every node of a subtree that leads to a rule to `nodes`. Returns whether the subtree has any rules.
   const visit = (node: Structural): boolean => {
     const { props, properties, additional, items } = node;
     const hasOwnRules = hasDirectRules(props);

@@ -37,15 +37,14 @@ export const withObjectMeta = memoizePerSchema((schema: Structural): Structural 
     metadata?.props.type === "object" &&
     typeOf(metadata, "name") === "string" &&
     typeOf(metadata, "generateName") === "string";
-  return declaresAllFields
-    ? schema
-    : {
-        ...schema,
-        properties: new Map([
-          ...schema.properties,
-          ["kind", STRING_NODE],
-          ["apiVersion", STRING_NODE],
-          ["metadata", createMetadata(metadata)],
-        ]),
-      };
+  if (declaresAllFields) return schema;
+  return {
+    ...schema,
+    properties: new Map([
+      ...schema.properties,
+      ["kind", STRING_NODE],
+      ["apiVersion", STRING_NODE],
+      ["metadata", createMetadata(metadata)],
+    ]),
+  };
 });

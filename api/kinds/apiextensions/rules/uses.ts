@@ -29,12 +29,14 @@ export function collectFieldUses(trees: readonly Expr[], variables: readonly str
     if (expr.kind === "ident") return variables.includes(expr.name) ? root : undefined;
     return expr.kind === "select" ? resolveUsage(expr.operand)?.getOrAddField(expr.field) : undefined;
   };
+
   const seen = new Set<Expr>();
   const stack = [...trees];
   for (let expr = stack.pop(); expr; expr = stack.pop()) {
     if (seen.has(expr)) continue;
     seen.add(expr);
     const usage = resolveUsage(expr);
+    // A chain such as `self.a.b` reads all of `b`. Any other expression is searched for such chains.
     if (usage) usage.isEntire = true;
     else stack.push(...children(expr));
   }

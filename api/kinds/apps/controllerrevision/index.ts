@@ -27,6 +27,12 @@ function validateData(object: ControllerRevision): FieldError[] {
   return isRawObject(data) ? [] : [required("data", "data must be a valid JSON object")];
 }
 
+function validateDataUnchanged(object: ControllerRevision, old: ControllerRevision): FieldError[] {
+  // `data` is arbitrary JSON, so it is compared and printed in serialized form.
+  if (goJson(object.data) === goJson(old.data)) return [];
+  return [invalid("data", new PrintedValue(goJson(object.data ?? null)), FIELD_IS_IMMUTABLE)];
+}
+
 /** Formats the owner as kubectl does, such as `statefulset.apps/web`. */
 function controllerName(object: ControllerRevision): string {
   const owner = object.metadata.ownerReferences?.find((ref) => ref.controller);
@@ -44,10 +50,7 @@ export const controllerRevision: Kind<ControllerRevision> = {
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateRevision(object),
-    // `data` is arbitrary JSON, so it is compared and printed in serialized form.
-    ...(goJson(object.data) === goJson(old.data)
-      ? []
-      : [invalid("data", new PrintedValue(goJson(object.data ?? null)), FIELD_IS_IMMUTABLE)]),
+    ...validateDataUnchanged(object, old),
   ],
   generation: "none",
   printer: objectPrinter(

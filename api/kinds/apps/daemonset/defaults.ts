@@ -1,4 +1,7 @@
-/** Source: pkg/apis/apps/v1 SetDefaults_DaemonSet, and conversion.go for the annotation. */
+/**
+ * The defaults of a DaemonSet. Sources: pkg/apis/apps/v1 SetDefaults_DaemonSet, and conversion.go for the template
+ * generation annotation.
+ */
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
 import { emptyStruct } from "../../object.js";
 import type { DaemonSet } from "../../schema/api/apps.v1.js";

@@ -1,7 +1,4 @@
-/**
- * Source: pkg/apis/apps/v1 SetDefaults_Deployment, and conversion.go for the annotation, which is a number or absent in
- * the internal type.
- */
+/** The defaults of a Deployment. Source: pkg/apis/apps/v1 SetDefaults_Deployment. */
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
 import { emptyStruct } from "../../object.js";
 import type { Deployment } from "../../schema/api/apps.v1.js";
@@ -25,9 +22,22 @@ export function defaultDeployment(object: Deployment): void {
   spec.progressDeadlineSeconds ??= 600;
   spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
-  // Normalize the rollback annotation: remove it if it is empty, and rewrite a valid integer in canonical form.
-  const { [ROLLBACK_TO]: rollback, ...annotations } = object.metadata.annotations ?? {};
-  if (rollback !== undefined && validateInt64(rollback || "0") === undefined)
-    object.metadata.annotations =
-      rollback === "" ? annotations : { ...annotations, [ROLLBACK_TO]: String(BigInt(rollback.replace(/^\+/, ""))) };
+  normalizeRollbackAnnotation(object);
+}
+
+/**
+ * Removes the rollback annotation if it is empty, and rewrites a valid integer in canonical form. Upstream does this by
+ * converting the annotation to an optional number in its internal type. Source: pkg/apis/apps/v1 conversion.go.
+ */
+function normalizeRollbackAnnotation({ metadata }: Deployment): void {
+  const { [ROLLBACK_TO]: rollback, ...otherAnnotations } = metadata.annotations ?? {};
+  if (rollback === undefined) return;
+  if (rollback === "") {
+    metadata.annotations = otherAnnotations;
+    return;
+  }
+  const isValidInteger = validateInt64(rollback) === undefined;
+  if (!isValidInteger) return;
+  const revision = BigInt(rollback.replace(/^\+/, ""));
+  metadata.annotations = { ...otherAnnotations, [ROLLBACK_TO]: String(revision) };
 }

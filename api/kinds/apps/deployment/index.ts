@@ -25,8 +25,9 @@ export const deployment: Kind<Deployment> = {
   namespaced: true,
   defaults: defaultDeployment,
   conversionFault(object) {
-    const text = object.metadata.annotations?.[ROLLBACK_TO] || undefined;
-    const error = text === undefined ? undefined : validateInt64(text);
+    const text = object.metadata.annotations?.[ROLLBACK_TO];
+    if (!text) return undefined;
+    const error = validateInt64(text);
     return error && `failed to parse annotation[${ROLLBACK_TO}]=${text} as int64: ${error}`;
   },
   hiddenAnnotations: [ROLLBACK_TO],

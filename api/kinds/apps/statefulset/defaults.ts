@@ -1,4 +1,7 @@
-/** Source: pkg/apis/apps/v1 SetDefaults_StatefulSet; apiVersion and kind of claim templates from conversion.go. */
+/**
+ * The defaults of a StatefulSet. Sources: pkg/apis/apps/v1 SetDefaults_StatefulSet, and conversion.go for the
+ * `apiVersion` and `kind` of claim templates.
+ */
 
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
 import { roundAmounts } from "../../core/pod/resources.js";
@@ -10,6 +13,7 @@ export function defaultStatefulSet(object: StatefulSet, { features }: Release): 
   object.spec ??= emptyStruct();
   const spec = object.spec;
   spec.podManagementPolicy ||= "OrderedReady";
+
   spec.updateStrategy ??= {};
   const strategy = spec.updateStrategy;
   if (!strategy.type) {
@@ -20,14 +24,17 @@ export function defaultStatefulSet(object: StatefulSet, { features }: Release): 
     strategy.rollingUpdate.partition ??= 0;
     if (features.MaxUnavailableStatefulSet) strategy.rollingUpdate.maxUnavailable ??= 1;
   }
+
   spec.persistentVolumeClaimRetentionPolicy ??= {};
   const retention = spec.persistentVolumeClaimRetentionPolicy;
   retention.whenDeleted ||= "Retain";
   retention.whenScaled ||= "Retain";
+
   spec.replicas ??= 1;
   spec.revisionHistoryLimit ??= 10;
   spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
+
   for (const claim of spec.volumeClaimTemplates ?? []) {
     claim.apiVersion = "v1";
     claim.kind = "PersistentVolumeClaim";
@@ -35,12 +42,12 @@ export function defaultStatefulSet(object: StatefulSet, { features }: Release): 
     claim.status.phase ||= "Pending";
     claim.spec ??= emptyStruct();
     claim.spec.volumeMode ??= "Filesystem";
-    for (const list of [
+    const resourceLists = [
       claim.spec.resources?.limits,
       claim.spec.resources?.requests,
       claim.status.capacity,
       claim.status.allocatedResources,
-    ])
-      roundAmounts(list as Record<string, string>);
+    ];
+    for (const list of resourceLists) roundAmounts(list as Record<string, string>);
   }
 }

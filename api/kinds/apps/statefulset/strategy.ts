@@ -13,17 +13,16 @@ export function prepareForUpdate(object: StatefulSet, old: StatefulSet): void {
   keepStatus(object, old);
 }
 
-/**
- * Returns the warnings for a create or update. An update checks the pod template only if the spec has changed. Claim
- * templates are always checked. On update, their path ends in `.Spec`, as it does upstream.
- */
+/** Returns the warnings for a create, or for an update if `old` is given. */
 export function warnings(object: StatefulSet, old?: StatefulSet): string[] {
-  const result =
-    old && object.metadata.generation === old.metadata.generation
-      ? []
-      : podTemplateWarnings(object.spec?.template, "spec.template");
+  const isSpecUnchanged = old && object.metadata.generation === old.metadata.generation;
+  const result = isSpecUnchanged ? [] : podTemplateWarnings(object.spec?.template, "spec.template");
+
+  // Claim templates are checked even if the spec is unchanged. As upstream, their path ends in `.Spec` on an update.
+  const pathSuffix = old ? ".Spec" : "";
   for (const [i, claim] of (object.spec?.volumeClaimTemplates ?? []).entries())
-    result.push(...claimSpecWarnings(claim.spec, `spec.volumeClaimTemplates[${i}]${old ? ".Spec" : ""}`));
+    result.push(...claimSpecWarnings(claim.spec, `spec.volumeClaimTemplates[${i}]${pathSuffix}`));
+
   if ((object.spec?.revisionHistoryLimit ?? 0) < 0)
     result.push(
       "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended",

@@ -64,16 +64,19 @@ export const tokenRequest: Kind<TokenRequest> = {
   validate({ spec: { expirationSeconds, boundObjectRef, audiences, attestations } }, { features }): FieldError[] {
     const errors = validateExpiration(expirationSeconds);
     if (!features.WebhookTokenRequestValidation) return errors;
-    if (!boundObjectRef || !isWebhookReference(boundObjectRef))
-      return Object.keys(attestations ?? {}).length === 0
-        ? errors
-        : [
-            invalid(
-              "spec.attestations",
-              sortedMap(attestations),
-              "attestations may only be specified with a webhook bound object reference",
-            ),
-          ];
+
+    const isBoundToWebhook = boundObjectRef && isWebhookReference(boundObjectRef);
+    if (!isBoundToWebhook) {
+      if (Object.keys(attestations ?? {}).length === 0) return errors;
+      return [
+        invalid(
+          "spec.attestations",
+          sortedMap(attestations),
+          "attestations may only be specified with a webhook bound object reference",
+        ),
+      ];
+    }
+
     if (audiences?.length !== 1)
       errors.push(invalid("spec.audiences", audiences, "must be length 1 when bound to a webhook config"));
     return [...errors, ...validateWebhookAttestations(attestations)];

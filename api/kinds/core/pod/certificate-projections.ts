@@ -1,4 +1,6 @@
-/** The clusterTrustBundle and podCertificate projections. Source: pkg/apis/core/validation validateProjectionSources. */
+/**
+ * The clusterTrustBundle and podCertificate projections. Source: pkg/apis/core/validation validateProjectionSources.
+ */
 import { type FieldError, invalid, notSupportedText, required } from "../../../machinery/field.js";
 import {
   MIN_EXPIRATION_SECONDS,
@@ -34,6 +36,7 @@ function validateBundleSelection(source: ClusterTrustBundleProjection, path: str
       ...validateLabelSelector(labelSelector, {}, `${path}.labelSelector`),
     ];
   if (name === undefined) return [required(path, "either name or signerName must be specified")];
+
   const errors = name ? [] : [required(`${path}.name`, "must be a valid object name")];
   // The name `example.com:signer:bundle` implies the signer `example.com/signer`.
   const impliedSigner = name.split(":").slice(0, -1).join("/");
@@ -68,11 +71,13 @@ export function validatePodCertificateProjection(
     ...validateUserAnnotations(source.userAnnotations, `${path}.userAnnotations`),
   ];
   if (!KEY_TYPES.includes(keyType)) errors.push(notSupportedText(`${path}.keyType`, keyType, KEY_TYPES));
+
   const outOfRange = (bound: string): FieldError =>
     invalid(`${path}.maxExpirationSeconds`, seconds, `if provided, maxExpirationSeconds must be ${bound}`);
   const max = maxExpirationSecondsOf(signerName);
   if (seconds < MIN_EXPIRATION_SECONDS) errors.push(outOfRange(`>= ${MIN_EXPIRATION_SECONDS}`));
   if (seconds > max) errors.push(outOfRange(`<= ${max}`));
+
   for (const field of CERTIFICATE_PATHS) {
     const file = source[field];
     if (file) errors.push(...validateLocalNonReservedPath(file, `${path}.${field}`), ...reserve(file));

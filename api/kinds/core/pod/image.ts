@@ -1,7 +1,9 @@
 /**
- * Image references: the parts that pull policies need. Source: pkg/util/parsers ParseImageName, distribution/reference.
+ * Finds the tag of an image reference, which determines the default `imagePullPolicy`. Source: pkg/util/parsers
+ * ParseImageName, distribution/reference.
  */
 
+const MAX_NAME_LENGTH = 255;
 const PATH = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
 const DOMAIN =
   "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])(?:\\.(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9]))*";
@@ -18,6 +20,6 @@ export function imageTag(image: string): string {
   const match = REFERENCE.exec(image);
   if (!match) return "";
   const [, name, tag, digest] = match;
-  if (name.length > 255) return "";
+  if (name.length > MAX_NAME_LENGTH) return "";
   return tag ?? (digest ? "" : "latest");
 }

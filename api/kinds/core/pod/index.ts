@@ -36,7 +36,7 @@ export const pod: Kind<Pod> = {
     "status.podIP": (pod) => pod.status?.podIPs?.[0]?.ip ?? "",
     // Upstream accepts this selector but gives it no value (pod.ToSelectableFields), so it is always empty.
     "status.podIPs": () => "",
-    // the name that old clients use for spec.nodeName
+    // `spec.host` is the name that old clients use for `spec.nodeName`.
     "spec.host": (pod) => pod.spec?.nodeName ?? "",
     "status.nominatedNodeName": (pod) => pod.status?.nominatedNodeName ?? "",
   },

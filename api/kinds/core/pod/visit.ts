@@ -3,8 +3,8 @@ import type { Container, PodSpec } from "../../schema/api/core.v1.js";
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 
 /**
- * Lists containers with their field paths in upstream's order: init, regular, ephemeral. The `filter` avoids
- * building paths for thousands of irrelevant containers.
+ * Lists containers with their field paths in upstream's order: init, regular, ephemeral. Passing `filter` is faster
+ * than filtering the result, because no path is built for a rejected container, and a pod can have thousands.
  */
 export function visitContainers(
   spec: PodSpec,
@@ -13,9 +13,11 @@ export function visitContainers(
 ): [container: Container, path: string][] {
   const prefix = path === "" ? "" : `${path}.`;
   const result: [Container, string][] = [];
-  for (const list of LISTS)
-    for (const [i, container] of spec[list]?.entries() ?? [])
+  for (const list of LISTS) {
+    for (const [i, container] of spec[list]?.entries() ?? []) {
       if (!filter || filter(container)) result.push([container, `${prefix}${list}[${i}]`]);
+    }
+  }
   return result;
 }
 

@@ -20,7 +20,7 @@ const COLUMNS = [
   AGE_COLUMN,
 ];
 
-/** Warns about requests above limits, on create only. */
+/** Warns if a new quota allows more requests than limits for a resource. Updates get no warnings. */
 function warnings(object: ResourceQuota, old?: ResourceQuota): string[] {
   if (old) return [];
   const hard: Record<string, string> = object.spec?.hard ?? {};
@@ -40,17 +40,13 @@ function warnings(object: ResourceQuota, old?: ResourceQuota): string[] {
 /** Formats each resource as `name: used/hard`, listing requests and limits separately. */
 function formatUsage(object: ResourceQuota): [requests: string, limits: string] {
   const used: Record<string, string> = object.status?.used ?? {};
-  const cellsByName = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [
-    name,
-    `${name}: ${amountOf(used, name) ?? "0"}/${hard}`,
-  ]);
-  const isLimit = (name: string): boolean => name.startsWith("limits.");
-  const joinCells = (limits: boolean): string =>
-    cellsByName
-      .filter(([name]) => isLimit(name) === limits)
-      .map(([, cell]) => cell)
-      .join(", ");
-  return [joinCells(false), joinCells(true)];
+  const requests: string[] = [];
+  const limits: string[] = [];
+  for (const [name, hard] of sortedAmounts(object.status?.hard)) {
+    const cells = name.startsWith("limits.") ? limits : requests;
+    cells.push(`${name}: ${amountOf(used, name) ?? "0"}/${hard}`);
+  }
+  return [requests.join(", "), limits.join(", ")];
 }
 
 export const resourceQuota: Kind<ResourceQuota> = {

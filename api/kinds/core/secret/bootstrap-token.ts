@@ -51,13 +51,11 @@ export function bootstrapLogin(
   secret: Secret,
   now: number,
 ): (BootstrapToken & { readonly groups: readonly string[] }) | undefined {
-  if (
-    !isBootstrapSecret(secret) ||
-    secret.metadata.deletionTimestamp ||
-    textAt(secret, "usage-bootstrap-authentication") !== "true"
-  )
-    return undefined;
-  if ((bootstrapExpiry(secret) ?? Number.POSITIVE_INFINITY) <= now) return undefined;
+  if (!isBootstrapSecret(secret) || secret.metadata.deletionTimestamp) return undefined;
+  if (textAt(secret, "usage-bootstrap-authentication") !== "true") return undefined;
+  const expiresAt = bootstrapExpiry(secret);
+  if (expiresAt !== undefined && expiresAt <= now) return undefined;
+
   const extraGroups = textAt(secret, "auth-extra-groups");
   const groups = extraGroups === "" ? [] : extraGroups.split(",");
   if (!groups.every((group) => EXTRA_GROUP_PATTERN.test(group))) return undefined;

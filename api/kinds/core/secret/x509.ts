@@ -8,6 +8,9 @@ const SEQUENCE = 0x30;
 const INTEGER = 0x02;
 const VERSION = 0xa0;
 
+/** A DER integer is negative if the top bit of its first byte is set. */
+const isNegative = (integer: Buffer): boolean => (integer[0] ?? 0) > 0x7f;
+
 /** Reads the next element's content. Throws a "malformed" error if its first byte is not `tagByte`. */
 function readElement(reader: DerReader, tagByte: number, description: string): Buffer {
   try {
@@ -24,17 +27,23 @@ function assertValidStructure(der: Buffer): void {
   const outer = new DerReader(readElement(input, SEQUENCE, "certificate"));
   const content = readElement(outer, SEQUENCE, "tbs certificate");
   const toBeSigned = new DerReader(content);
-  if (content[0] === VERSION) {
-    const version = readElement(new DerReader(readElement(toBeSigned, VERSION, "version")), INTEGER, "version");
-    // Versions 1 to 3 are stored as 0 to 2. A first byte above 0x7f makes a DER integer negative.
-    if (version.length !== 1 || version[0] > 2)
-      throw new DerError(version[0] > 0x7f ? "x509: malformed version" : "x509: invalid version");
+
+  const hasVersion = content[0] === VERSION;
+  if (hasVersion) {
+    const versionWrapper = new DerReader(readElement(toBeSigned, VERSION, "version"));
+    const version = readElement(versionWrapper, INTEGER, "version");
+    if (isNegative(version)) throw new DerError("x509: malformed version");
+    // Versions 1 to 3 are stored as 0 to 2.
+    if (version.length !== 1 || version[0] > 2) throw new DerError("x509: invalid version");
   }
+
   const serial = readElement(toBeSigned, INTEGER, "serial number");
-  if ((serial[0] ?? 0) > 0x7f) throw new DerError("x509: negative serial number");
+  if (isNegative(serial)) throw new DerError("x509: negative serial number");
+
   const innerAlgorithm = readElement(toBeSigned, SEQUENCE, "signature algorithm identifier");
   if (!innerAlgorithm.equals(readElement(outer, SEQUENCE, "algorithm identifier")))
     throw new DerError("x509: inner and outer signature algorithm identifiers don't match");
+
   // The third field is the subject, but Go's error message calls it "issuer" too.
   for (const fieldName of ["issuer", "validity", "issuer", "spki"]) readElement(toBeSigned, SEQUENCE, fieldName);
   if (!input.atEnd) throw new DerError("x509: trailing data");

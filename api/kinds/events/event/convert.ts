@@ -24,7 +24,7 @@ function rename<T extends ApiObject>(object: ApiObject, names: ReadonlyMap<strin
 }
 
 const TO_CORE = new Map(NAMES);
-const FROM_CORE = new Map(NAMES.map(([a, b]): [string, string] => [b, a]));
+const FROM_CORE = new Map(NAMES.map(([eventsName, coreName]): [string, string] => [coreName, eventsName]));
 
 /** Converts an Event to core/v1. The result is a shallow copy. */
 export const eventToCore = (object: eventsV1.Event): coreV1.Event => rename(object, TO_CORE, "v1");

@@ -27,12 +27,10 @@ export const ingress: Kind<Ingress> = {
   validate: validateIngress,
   validateUpdate: validateIngressUpdate,
   warnings(object, old) {
-    if (
-      old ||
-      object.metadata.annotations?.[CLASS_ANNOTATION] === undefined ||
-      (object.spec?.ingressClassName ?? undefined) !== undefined
-    )
-      return [];
+    if (old) return [];
+    const hasClassAnnotation = object.metadata.annotations?.[CLASS_ANNOTATION] !== undefined;
+    const hasClassName = typeof object.spec?.ingressClassName === "string";
+    if (!hasClassAnnotation || hasClassName) return [];
     return [`annotation "${CLASS_ANNOTATION}" is deprecated, please use 'spec.ingressClassName' instead`];
   },
   generation: specChanged("IngressSpec"),

@@ -9,13 +9,11 @@ const SHOWN_HOSTS = 3;
 function formatHosts(object: Ingress): string {
   const rules = object.spec?.rules ?? [];
   const names: string[] = [];
-  let hasMore = false;
   for (const rule of rules) {
-    if (names.length === SHOWN_HOSTS) hasMore = true;
-    if (!hasMore && rule.host) names.push(rule.host);
+    if (names.length === SHOWN_HOSTS) return `${names.join(",")} + ${rules.length - SHOWN_HOSTS} more...`;
+    if (rule.host) names.push(rule.host);
   }
-  if (names.length === 0) return "*";
-  return hasMore ? `${names.join(",")} + ${rules.length - SHOWN_HOSTS} more...` : names.join(",");
+  return names.length === 0 ? "*" : names.join(",");
 }
 
 /**

@@ -2,6 +2,7 @@ import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { isDocument, type MongoDocument } from "../values.js";
 import { type MongoshFunction, ScriptError, ScriptObject, type ScriptValue } from "./values.js";
 
+/** The shell's connection to a MongoDB server. */
 export interface ShellServer {
   /** The current database. */
   db: string;
@@ -19,12 +20,15 @@ const notSimulated = (name: string): ScriptError =>
  * simulated.
  */
 export abstract class ShellObject extends ScriptObject {
+  /** The object's name in error messages, such as `rs`. */
   protected abstract readonly title: string;
   protected abstract readonly methods: Readonly<Record<string, MongoshFunction>>;
 
   get(name: string): ScriptValue {
     return Object.hasOwn(this.methods, name) ? this.methods[name] : this.fallbackProperty(name);
   }
+
+  /** Returns the value of a property that is not in `methods`. */
   protected fallbackProperty(name: string): ScriptValue {
     return () => {
       throw notSimulated(`${this.title}.${name}()`);

@@ -2,6 +2,11 @@ import { isDocument, type MongoDocument } from "../values.js";
 import { asDocument, ShellObject, type ShellServer } from "./object.js";
 import { type MongoshFunction, ScriptError, type ScriptValue } from "./values.js";
 
+const DEFAULT_STEP_DOWN_SECONDS = 60;
+
+const membersOf = (config: MongoDocument): MongoDocument[] =>
+  Array.isArray(config.members) ? config.members.filter(isDocument) : [];
+
 /** The shell's `rs` object. Source: mongosh's replica-set.ts. */
 export class ReplicaSetHelper extends ShellObject {
   protected readonly title = "rs";
@@ -11,9 +16,12 @@ export class ReplicaSetHelper extends ShellObject {
   }
 
   value = (): string => "Replica Set class";
+
   private adminCommand = (command: MongoDocument): Promise<MongoDocument> => this.server.runCommand("admin", command);
+
   private config = async (): Promise<MongoDocument> =>
     asDocument((await this.adminCommand({ replSetGetConfig: 1 })).config);
+
   private reconfigure = async (config: ScriptValue, options?: ScriptValue): Promise<MongoDocument> => {
     const version = Number((await this.config()).version) + 1;
     return this.adminCommand({
@@ -24,10 +32,10 @@ export class ReplicaSetHelper extends ShellObject {
 
   private add = async (member: ScriptValue, isArbiter: boolean): Promise<MongoDocument> => {
     const config = await this.config();
-    const members = Array.isArray(config.members) ? config.members.filter(isDocument) : [];
-    const _id = Math.max(-1, ...members.map((existing) => Number(existing._id))) + 1;
+    const members = membersOf(config);
+    const highestId = Math.max(-1, ...members.map((existing) => Number(existing._id)));
     const added = {
-      _id,
+      _id: highestId + 1,
       ...(typeof member === "string" ? { host: member } : asDocument(member)),
       ...(isArbiter ? { arbiterOnly: true } : {}),
     };
@@ -36,7 +44,7 @@ export class ReplicaSetHelper extends ShellObject {
 
   private remove = async (host: ScriptValue): Promise<MongoDocument> => {
     const config = await this.config();
-    const members = Array.isArray(config.members) ? config.members.filter(isDocument) : [];
+    const members = membersOf(config);
     const remaining = members.filter((existing) => existing.host !== host);
     if (remaining.length === members.length)
       throw new ScriptError(
@@ -56,10 +64,10 @@ export class ReplicaSetHelper extends ShellObject {
     isMaster: () => this.adminCommand({ isMaster: 1 }),
     reconfig: this.reconfigure,
     remove: this.remove,
-    // a no-op, because every member serves reads
+    // `secondaryOk` and `slaveOk` do nothing, because every simulated member already serves reads.
     secondaryOk: () => undefined,
     slaveOk: () => undefined,
     status: () => this.adminCommand({ replSetGetStatus: 1 }),
-    stepDown: (seconds) => this.adminCommand({ replSetStepDown: (seconds ?? 60) as number }),
+    stepDown: (seconds) => this.adminCommand({ replSetStepDown: (seconds ?? DEFAULT_STEP_DOWN_SECONDS) as number }),
   };
 }

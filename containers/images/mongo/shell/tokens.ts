@@ -24,38 +24,38 @@ export interface MongoshToken {
  */
 const TOKEN =
   /(?<space>(?:\s|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*)(?:(?<number>\d+(?:\.\d+)?(?:e[+-]?\d+)?)|(?<text>"(?:[^"\\\n]|\\[\s\S])*"|'(?:[^'\\\n]|\\[\s\S])*')|`(?<template>(?:[^`\\]|\\[\s\S])*)`|(?<name>[\p{L}_$][\p{L}\p{N}_$]*)|(?<sign>=>|\?\.|\?\?|[=!]==?|<=|>=|&&|\|\||\+\+|--|\+=|-=|[-+*/%<>=!?:;,.(){}[\]]))/uy;
+const COMMENTS = /\/\/[^\n]*|\/\*[\s\S]*?\*\//g;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r" };
 
 export const unescaped = (text: string): string =>
   text.replace(/\\([\s\S])/g, (_, letter: string) => ESCAPES[letter] ?? letter);
 
+const hasOnlySpaceAndComments = (text: string): boolean => text.replace(COMMENTS, "").trim() === "";
+
+/** Builds a token from the named groups of a `TOKEN` match. */
+function toToken(groups: Readonly<Record<string, string>>): MongoshToken {
+  const { space, number, text: quoted, template, name, sign } = groups;
+  const startsLine = space.includes("\n");
+  if (number !== undefined) return { kind: "number", text: number, startsLine };
+  if (quoted !== undefined) return { kind: "text", text: unescaped(quoted.slice(1, -1)), startsLine };
+  if (template !== undefined) return { kind: "template", text: template, startsLine };
+  if (name !== undefined) return { kind: "name", text: name, startsLine };
+  return { kind: "sign", text: sign, startsLine };
+}
+
 export function tokenize(text: string): readonly MongoshToken[] {
   const tokens: MongoshToken[] = [];
   TOKEN.lastIndex = 0;
-  // Continue until only whitespace and comments remain.
-  while (
-    text
-      .slice(TOKEN.lastIndex)
-      .replace(/\/\/[^\n]*|\/\*[\s\S]*?\*\//g, "")
-      .trim() !== ""
-  ) {
+  while (!hasOnlySpaceAndComments(text.slice(TOKEN.lastIndex))) {
     const at = TOKEN.lastIndex;
     const groups = TOKEN.exec(text)?.groups;
-    // An unclosed template literal counts as incomplete input.
-    if (!groups)
-      throw new ScriptSyntaxError(
-        `Unexpected token: ${text.slice(at).trim().slice(0, 20)}`,
-        /^\s*`/.test(text.slice(at)),
-      );
-    const { space, number, text: quoted, template, name, sign } = groups;
-    const startsLine = space.includes("\n");
-    if (number !== undefined) tokens.push({ kind: "number", text: number, startsLine });
-    else if (quoted !== undefined) tokens.push({ kind: "text", text: unescaped(quoted.slice(1, -1)), startsLine });
-    else if (template !== undefined) tokens.push({ kind: "template", text: template, startsLine });
-    else
-      tokens.push(
-        name === undefined ? { kind: "sign", text: sign, startsLine } : { kind: "name", text: name, startsLine },
-      );
+    if (!groups) {
+      const rest = text.slice(at);
+      // An unclosed template literal counts as incomplete input.
+      const isIncomplete = /^\s*`/.test(rest);
+      throw new ScriptSyntaxError(`Unexpected token: ${rest.trim().slice(0, 20)}`, isIncomplete);
+    }
+    tokens.push(toToken(groups));
   }
   return tokens;
 }

@@ -4,14 +4,17 @@ export type ScriptNode =
   | { readonly kind: "name"; readonly name: string }
   | { readonly kind: "list"; readonly items: readonly ScriptNode[] }
   | { readonly kind: "object"; readonly entries: readonly (readonly [name: string, value: ScriptNode])[] }
+  /** A property access: `of.name` or `of[name]`. With `isOptional`, it is `of?.name`. */
   | { readonly kind: "member"; readonly of: ScriptNode; readonly name: ScriptNode; readonly isOptional?: boolean }
   | { readonly kind: "call"; readonly callee: ScriptNode; readonly args: readonly ScriptNode[] }
   | { readonly kind: "not" | "minus" | "typeof"; readonly of: ScriptNode }
   | { readonly kind: "binary"; readonly sign: string; readonly left: ScriptNode; readonly right: ScriptNode }
+  /** `test ? yes : no`. */
   | { readonly kind: "choice"; readonly test: ScriptNode; readonly yes: ScriptNode; readonly no: ScriptNode }
   | { readonly kind: "assign"; readonly target: ScriptNode; readonly value: ScriptNode }
   /** `x++` or `x--`. */
   | { readonly kind: "postfix"; readonly sign: string; readonly target: ScriptNode }
+  /** A function, whose parameters are `names`. */
   | { readonly kind: "function"; readonly names: readonly string[]; readonly body: ScriptStatement };
 
 export type ScriptStatement =
@@ -20,8 +23,10 @@ export type ScriptStatement =
   | { readonly kind: "if"; readonly test: ScriptNode; readonly yes: ScriptStatement; readonly no?: ScriptStatement }
   /** A `while` loop or a C-style `for` loop, whose `step` expression runs after each iteration. */
   | { readonly kind: "while"; readonly test: ScriptNode; readonly body: ScriptStatement; readonly step?: ScriptNode }
+  /** `for (const name of list) body`. */
   | { readonly kind: "each"; readonly name: string; readonly list: ScriptNode; readonly body: ScriptStatement }
   | { readonly kind: "block"; readonly body: readonly ScriptStatement[] }
+  /** `try { body } catch (name) { otherwise }`. */
   | {
       readonly kind: "try";
       readonly body: ScriptStatement;

@@ -10,9 +10,11 @@ interface MessageCounts {
 }
 
 export function clusterInfo(view: ClusterView, { sent, received }: MessageCounts): string {
-  const countSlots = (health: (state: string) => boolean): number =>
-    sizeOfRanges(view.voters.filter((node) => health(node.health)).flatMap(({ id }) => view.slots.rangesFor(id)));
-  const lines = {
+  const countSlots = (matchesHealth: (health: string) => boolean): number => {
+    const owners = view.voters.filter((node) => matchesHealth(node.health));
+    return sizeOfRanges(owners.flatMap(({ id }) => view.slots.rangesFor(id)));
+  };
+  const fields = {
     state: view.state,
     slots_assigned: countSlots(() => true),
     slots_ok: countSlots((health) => health === ""),
@@ -27,15 +29,16 @@ export function clusterInfo(view: ClusterView, { sent, received }: MessageCounts
     stats_messages_pong_received: received,
     stats_messages_received: received,
   };
-  return `${Object.entries(lines)
-    .map(([name, value]) => `cluster_${name}:${value}\r\n`)
-    .join("")}total_cluster_links_buffer_limit_exceeded:0\r\n`;
+  const lines = Object.entries(fields).map(([name, value]) => `cluster_${name}:${value}\r\n`);
+  return `${lines.join("")}total_cluster_links_buffer_limit_exceeded:0\r\n`;
 }
 
 /** Groups the nodes into shards. Each shard lists its master first, followed by the master's replicas. */
 const shardsOf = (view: ClusterView): readonly (readonly RedisNode[])[] => {
   const nodes = [...view.nodes.values()];
-  return nodes.filter(({ main }) => !main).map((main) => [main, ...nodes.filter((node) => node.main === main.id)]);
+  // `main` is the ID of a replica's master.
+  const masters = nodes.filter((node) => !node.main);
+  return masters.map((master) => [master, ...nodes.filter((node) => node.main === master.id)]);
 };
 
 export function clusterSlots(view: ClusterView): RedisReply {
@@ -55,22 +58,25 @@ export function clusterSlots(view: ClusterView): RedisReply {
   return found.sort((a, b) => a.from - b.from).map(({ from, to, nodes }) => [from, to, ...nodes]);
 }
 
+/** Describes a node for `CLUSTER SHARDS`, as a list of alternating field names and values. */
+function describeShardNode({ id, port, host, hostname, main, offset, health }: RedisNode): RedisReply {
+  const hostnameFields = hostname === "" ? [] : ["hostname", hostname];
+  const addressFields = ["id", id, "port", port, "ip", host, "endpoint", host, ...hostnameFields];
+  return [
+    ...addressFields,
+    "role",
+    main ? "replica" : "master",
+    "replication-offset",
+    offset,
+    "health",
+    health === "fail" ? "fail" : "online",
+  ];
+}
+
 export const clusterShards = (view: ClusterView): RedisReply =>
   shardsOf(view).map((nodes) => [
     "slots",
     view.slots.rangesFor(nodes[0].id).flat(),
     "nodes",
-    nodes.map(({ id, port, host, hostname, main, offset, health }) => {
-      const hostnameFields = hostname === "" ? [] : ["hostname", hostname];
-      const addressFields = ["id", id, "port", port, "ip", host, "endpoint", host, ...hostnameFields];
-      return [
-        ...addressFields,
-        "role",
-        main ? "replica" : "master",
-        "replication-offset",
-        offset,
-        "health",
-        health === "fail" ? "fail" : "online",
-      ];
-    }),
+    nodes.map(describeShardNode),
   ]);

@@ -19,7 +19,10 @@ function crc16(text: string): number {
 }
 
 /** Returns a key's hash slot. Keys with the same `{hash tag}` share a slot. */
-export const hashSlot = (key: string): number => crc16(/^[^{]*\{([^}]+)\}/s.exec(key)?.[1] ?? key) % SLOTS;
+export function hashSlot(key: string): number {
+  const hashTag = /^[^{]*\{([^}]+)\}/s.exec(key)?.[1];
+  return crc16(hashTag ?? key) % SLOTS;
+}
 
 /** Formats a slot range as `0-5460`, or a single slot as one number. */
 export const formatRange = ([from, to]: SlotRange): string => (from === to ? String(from) : `${from}-${to}`);
@@ -31,11 +34,12 @@ export const sizeOfRanges = (ranges: readonly SlotRange[]): number =>
 export function rangesByOwner(owners: readonly (string | undefined)[]): ReadonlyMap<string, readonly SlotRange[]> {
   const found = new Map<string, SlotRange[]>();
   let from = 0;
-  for (let slot = 1; slot <= SLOTS; slot++) {
+  while (from < SLOTS) {
     const owner = owners[from];
-    if (slot < SLOTS && owners[slot] === owner) continue;
-    if (owner !== undefined) found.set(owner, [...(found.get(owner) ?? []), [from, slot - 1]]);
-    from = slot;
+    let to = from;
+    while (to + 1 < SLOTS && owners[to + 1] === owner) to++;
+    if (owner !== undefined) found.set(owner, [...(found.get(owner) ?? []), [from, to]]);
+    from = to + 1;
   }
   return found;
 }
@@ -43,6 +47,7 @@ export function rangesByOwner(owners: readonly (string | undefined)[]): Readonly
 /** Maps each slot to the ID of the node that owns it. */
 export class SlotOwners {
   private readonly owners = new Array<string | undefined>(SLOTS).fill(undefined);
+  /** A cache of each node's ranges, which is discarded whenever a slot changes its owner. */
   private ranges: ReadonlyMap<string, readonly SlotRange[]> | undefined;
 
   ownerOf = (slot: number): string | undefined => this.owners[slot];
@@ -57,7 +62,7 @@ export class SlotOwners {
     this.ranges = undefined;
   }
 
-  /** Reassigns all slots of a node, or unassigns them. */
+  /** Gives all slots of the node `from` to the node `to`. If `to` is undefined, the slots become unassigned. */
   reassign(from: string, to: string | undefined): void {
     for (const [slot, owner] of this.owners.entries()) if (owner === from) this.assign(slot, to);
   }

@@ -4,6 +4,7 @@ import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import type { RedisSession } from "../session.js";
 import { unknownError } from "../unsimulated.js";
 
+/** `AUTH [username] password`. The only user is `default`. */
 function auth({ server, session }: RedisCall, ...args: string[]): RedisReply {
   const password = server.config.get("requirepass");
   if (args.length > 2) throw new RedisError("ERR syntax error");
@@ -11,9 +12,10 @@ function auth({ server, session }: RedisCall, ...args: string[]): RedisReply {
     throw new RedisError(
       "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
     );
-  const areCredentialsValid =
-    (args.length === 1 || args[0] === "default") && (password === "" || args.at(-1) === password);
-  if (!areCredentialsValid) throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
+  const isDefaultUser = args.length === 1 || args[0] === "default";
+  const isPasswordAccepted = password === "" || args.at(-1) === password;
+  if (!isDefaultUser || !isPasswordAccepted)
+    throw new RedisError("WRONGPASS invalid username-password pair or user is disabled.");
   session.isAuthenticated = true;
   return OK;
 }
@@ -52,35 +54,38 @@ function client(call: RedisCall, subcommand: string, ...args: string[]): RedisRe
   }
 }
 
+/** Only RESP2 is supported. A request for RESP3 gets a NOPROTO error, after which clients fall back to RESP2. */
+function hello(call: RedisCall, version = "2", ...args: string[]): RedisReply {
+  if (version !== "2")
+    throw new RedisError(
+      `NOPROTO unsupported protocol version${version === "3" ? `: ${notSimulatedMessage("RESP3")}` : ""}`,
+    );
+  const { server, session } = call;
+  if (args[0]?.toUpperCase() === "AUTH") auth(call, args[1], args[2]);
+  const role = server.link.master ? "replica" : "master";
+  // The reply alternates between field names and values.
+  return [
+    "server",
+    "redis",
+    "version",
+    server.version,
+    "proto",
+    2,
+    "id",
+    session.id,
+    "mode",
+    server.cluster ? "cluster" : "standalone",
+    "role",
+    role,
+    "modules",
+    [],
+  ];
+}
+
 export const CONNECTION: CommandGroup = {
   open: {
     "AUTH password ...": auth,
-    // Only RESP2 is supported. A request for RESP3 gets a NOPROTO error, after which clients fall back to RESP2.
-    "HELLO ...": (call, version = "2", ...args) => {
-      if (version !== "2")
-        throw new RedisError(
-          `NOPROTO unsupported protocol version${version === "3" ? `: ${notSimulatedMessage("RESP3")}` : ""}`,
-        );
-      const { server, session } = call;
-      if (args[0]?.toUpperCase() === "AUTH") auth(call, args[1], args[2]);
-      const role = server.link.master ? "replica" : "master";
-      return [
-        "server",
-        "redis",
-        "version",
-        server.version,
-        "proto",
-        2,
-        "id",
-        session.id,
-        "mode",
-        server.cluster ? "cluster" : "standalone",
-        "role",
-        role,
-        "modules",
-        [],
-      ];
-    },
+    "HELLO ...": hello,
     "QUIT ...": ({ session }) => {
       session.isQuitting = true;
       return OK;

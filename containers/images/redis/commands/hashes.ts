@@ -20,8 +20,14 @@ function setField(db: RedisKeyspace, key: string, field: string, value: string):
 }
 
 /** Sets each field-value pair, and returns the number of new fields. */
-const setFields = ({ db }: RedisCall, key: string, args: readonly string[], command: string): number =>
-  toPairs(args, command).filter(([field, value]) => setField(db, key, field, value)).length;
+function setFields({ db }: RedisCall, key: string, args: readonly string[], command: string): number {
+  let added = 0;
+  for (const [field, value] of toPairs(args, command)) {
+    const isNew = setField(db, key, field, value);
+    if (isNew) added++;
+  }
+  return added;
+}
 
 export const HASHES: CommandGroup = {
   reads: {
@@ -33,6 +39,7 @@ export const HASHES: CommandGroup = {
     "HMGET key field ...": ({ db }, key, ...fields) => fields.map((field) => db.hash(key)?.get(field) ?? null),
     "HSCAN key cursor ...": ({ db }, key, cursor, ...args) => {
       const isSelected = scanFilter(cursor, args);
+      // All fields are returned at once. The cursor "0" tells the client that the scan is complete.
       return ["0", [...(db.hash(key) ?? [])].filter(([field]) => isSelected(field)).flat()];
     },
     "HSTRLEN key field": ({ db }, key, field) => db.hash(key)?.get(field)?.length ?? 0,
@@ -69,7 +76,10 @@ export const HASHES: CommandGroup = {
       return OK;
     },
     "HSET key field value ...": (call, key, ...args) => setFields(call, key, args, "hset"),
-    "HSETNX key field value": ({ db }, key, field, value) =>
-      Number(!db.hash(key)?.has(field) && setField(db, key, field, value)),
+    "HSETNX key field value": ({ db }, key, field, value) => {
+      if (db.hash(key)?.has(field)) return 0;
+      setField(db, key, field, value);
+      return 1;
+    },
   },
 };

@@ -33,7 +33,7 @@ async function createMember(files: ProcessFiles, path: string, member: Member, b
     return;
   }
   if (existing?.kind === "directory") throw new SystemError("EISDIR");
-  // unlink first, so that the write does not follow a symlink or change other hard links
+  // Remove the existing file first, so that the write does not follow a symlink or change other hard links.
   if (existing) files.remove(path);
   // The kind "link" is a symbolic link.
   if (member.kind === "link") return files.makeLink(path, member.target);
@@ -58,27 +58,34 @@ export function createExtractor(
   const groups = readGroups(files);
   const isRoot = files.user.uid === 0;
   const restoreAttributes = (path: string, member: Member): void => {
+    // Symbolic links ("link") and hard links ("join") are left as they were created.
     if (member.kind === "link" || member.kind === "join") return;
     if (isRoot && options.keepOwner)
       files.setOwner(path, lookUpId(users, member.user) ?? member.uid, lookUpId(groups, member.group) ?? member.gid);
     files.setMode(path, options.keepMode ? member.mode : member.mode & 0o777 & ~files.umask);
     if (options.keepTime) files.setTime(path, member.modified);
   };
+
+  const extractTo = async (path: string, member: Member, bytes: Bytes): Promise<true> => {
+    if (path.split("/").includes("..")) throw new SystemError("EINVAL");
+    if (path.includes("/")) {
+      const parentFolder = path.replace(/\/[^/]*$/, "");
+      makeFolders(files, parentFolder);
+    }
+    if (member.kind === "join") {
+      if (lstatIfExists(files, path)) files.remove(path);
+      files.hardLink(path, stripComponents(member.target, options.strip));
+    } else await createMember(files, path, member, bytes);
+    restoreAttributes(path, member);
+    return true;
+  };
+
   return async (member, bytes) => {
     const path = stripComponents(member.name, options.strip);
     if (path === "" || (options.keepOld && lstatIfExists(files, path))) return true;
     // The kind "join" is a hard link.
     const noun = member.kind === "join" ? "link" : member.kind;
-    const done = await tryOrReport(process, `can't create ${noun} '${path}'`, async () => {
-      if (path.split("/").includes("..")) throw new SystemError("EINVAL");
-      if (path.includes("/")) makeFolders(files, path.replace(/\/[^/]*$/, ""));
-      if (member.kind === "join") {
-        if (lstatIfExists(files, path)) files.remove(path);
-        files.hardLink(path, stripComponents(member.target, options.strip));
-      } else await createMember(files, path, member, bytes);
-      restoreAttributes(path, member);
-      return true;
-    });
+    const done = await tryOrReport(process, `can't create ${noun} '${path}'`, () => extractTo(path, member, bytes));
     return done ?? false;
   };
 }

@@ -7,8 +7,10 @@ import { Regex } from "../../text/regex.js";
  */
 const emacsToExtended = (emacs: string): string =>
   emacs.replace(/\[\^?\]?[^\]]*\]|\\[(|)]|\\.|[(|){}]/gs, (part) => {
-    if (/^\\[(|)]$/.test(part)) return part[1];
-    return part.length === 1 ? `\\${part}` : part;
+    const isEmacsOperator = /^\\[(|)]$/.test(part);
+    if (isEmacsOperator) return part[1];
+    const isBareCharacter = part.length === 1;
+    return isBareCharacter ? `\\${part}` : part;
   });
 
 interface RegexOptions {

@@ -18,7 +18,9 @@ function normalizePath(path: string): string {
 export function logicalWorkingDir({ process, variables }: Shell): string {
   const { files } = process;
   const pwdValue = variables.find("PWD")?.value;
-  return pwdValue?.startsWith("/") && tryCall(() => files.real(pwdValue)) === files.folder ? pwdValue : files.folder;
+  if (!pwdValue?.startsWith("/")) return files.folder;
+  const leadsToWorkingDir = tryCall(() => files.real(pwdValue)) === files.folder;
+  return leadsToWorkingDir ? pwdValue : files.folder;
 }
 
 export const cd: ShellBuiltin = async (shell, args) => {
@@ -30,17 +32,20 @@ export const cd: ShellBuiltin = async (shell, args) => {
   const target = word === "-" ? shell.get("OLDPWD") : word;
   if (target === undefined) throw new ShellError("OLDPWD not set", 1);
   if (target === "") return 0;
+
   const path = normalizePath(target.startsWith("/") ? target : `${from}/${target}`);
   try {
     shell.process.files.enter(isPhysical ? target : path);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
+    // The messages of dash, ash and bash, in that order.
     throw new ShellError([
       `can't cd to ${target}`,
       `can't cd to ${target}: ${error.message}`,
       `${target}: ${error.message}`,
     ]);
   }
+
   shell.variables.set("OLDPWD", from);
   shell.variables.set("PWD", isPhysical ? shell.process.files.folder : path);
   if (word === "-") await shell.process.stdout.write(`${path}\n`);

@@ -14,8 +14,10 @@ export const dirs: ShellBuiltin = async (shell, args) => {
     return 0;
   }
   const home = shell.get("HOME") ?? "";
-  const abbreviate = (path: string): string =>
-    home !== "" && `${path}/`.startsWith(`${home}/`) && !args.includes("-l") ? `~${path.slice(home.length)}` : path;
+  const abbreviate = (path: string): string => {
+    const isInHome = home !== "" && `${path}/`.startsWith(`${home}/`);
+    return isInHome && !args.includes("-l") ? `~${path.slice(home.length)}` : path;
+  };
   const directories = [logicalWorkingDir(shell), ...shell.directoryStack].map(abbreviate);
   await shell.process.stdout.write(`${directories.join(args.includes("-p") ? "\n" : " ")}\n`);
   return 0;
@@ -25,6 +27,7 @@ export const pushd: ShellBuiltin = async (shell, args) => {
   const here = logicalWorkingDir(shell);
   const [path] = args.slice(1).filter((arg) => arg !== "--");
   if (path === undefined) {
+    // Without an operand, swap the working directory with the top of the stack.
     const [top, ...rest] = shell.directoryStack;
     if (top === undefined) throw new ShellError("no other directory");
     await enter(shell, top);

@@ -46,6 +46,7 @@ export function parseCompletions(output: string): Suggestions {
   if (hasFlag(BY_EXTENSION)) return { all: [], hasFiles: true, extensions: candidates };
   if (hasFlag(FOLDERS)) return { all: [], hasFolders: true };
   const suggestions = candidates.map((line): Suggestion => {
+    // The first tab separates a suggestion from its description.
     const [text, description] = line.split(/\t(.*)/s, 2);
     return description ? { text, about: description } : { text };
   });

@@ -10,14 +10,17 @@ import { typedWords } from "./words.js";
 
 /** With this many candidates, the shell asks before listing them. Source: readline's completion-query-items. */
 const QUERY_THRESHOLD = 100;
+const DEFAULT_TERMINAL_WIDTH = 80;
 const BELL = "\x07";
 
 const escapeMetacharacters = (text: string): string => text.replace(/[\s'"\\$&;|<>()`*?[\]#~!{}]/g, "\\$&");
 
 function commonPrefix(words: readonly string[]): string {
-  let length = words[0].length;
-  for (const word of words) while (!word.startsWith(words[0].slice(0, length))) length--;
-  return words[0].slice(0, length);
+  let prefix = words[0];
+  for (const word of words) {
+    while (!word.startsWith(prefix)) prefix = prefix.slice(0, -1);
+  }
+  return prefix;
 }
 
 function formatCandidates(candidates: readonly Suggestion[], columns: number): string {
@@ -41,21 +44,26 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   const typed = typedWords(before);
   const { quote } = typed;
   const word = typed.words.at(-1) ?? "";
-  // as in bash, only the part after `=` or `:` is completed: --file=x, A=x, a:x
+  // As in bash, only the part after the last `=` or `:` is completed, such as the `x` in `--file=x` or `a:x`.
   const prefix = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
   const { all, isOpen } = await suggest(shell, typed, prefix, before, ui);
   if (all.length === 0) return BELL;
+
   const completion = commonPrefix(all.map(({ text }) => text));
   const isUnique = all.length === 1;
+  const isWordFinished = isUnique && !completion.endsWith("/") && !isOpen;
   const space = line.textNearCursor(1) === " " ? "" : " ";
   // After a complete word, close any open quote and add a space.
-  const terminator = isUnique && !completion.endsWith("/") && !isOpen ? quote + space : "";
+  const terminator = isWordFinished ? quote + space : "";
   const rest = completion.slice(prefix.length);
-  const insertion = (quote !== "" || completion.startsWith("$") ? rest : escapeMetacharacters(rest)) + terminator;
+  const needsEscaping = quote === "" && !completion.startsWith("$");
+  const insertion = (needsEscaping ? escapeMetacharacters(rest) : rest) + terminator;
   if (insertion !== "") return line.insert(insertion);
+
   // List the candidates only at the second TAB.
   if (isUnique || !ui.isAgain) return BELL;
   const shouldList =
     all.length < QUERY_THRESHOLD || (await ui.confirm(`Display all ${all.length} possibilities? (y or n)`));
-  return `\n${shouldList ? formatCandidates(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;
+  const listing = shouldList ? formatCandidates(all, ui.columns > 1 ? ui.columns : DEFAULT_TERMINAL_WIDTH) : "";
+  return `\n${listing}${line.draw()}`;
 }

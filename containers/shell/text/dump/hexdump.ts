@@ -8,6 +8,7 @@ import { dump } from "./lines.js";
 import { CHARACTERS, type DumpUnit, formatUnits, integerUnit, toPrintable } from "./units.js";
 
 const BYTES_PER_LINE = 16;
+/** The display formats by option letter: octal bytes, characters, and two-byte decimal, octal and hex numbers. */
 const UNITS: Readonly<Record<string, DumpUnit>> = {
   b: integerUnit("o", 1),
   c: CHARACTERS,
@@ -25,6 +26,7 @@ function canonical(bytes: Uint8Array, offset: number): string {
 
 interface HexdumpFormatUnit {
   readonly repeatCount: number;
+  /** The number of input bytes that each repetition consumes. */
   readonly size: number;
   readonly format: string;
 }
@@ -38,24 +40,28 @@ function readFormat(text: string): readonly HexdumpFormatUnit[] {
   }));
 }
 
+/** Formats one unit of input, either as characters or as a little-endian number. */
+function formatUnit(format: string, unit: Uint8Array): string {
+  const charConversion = /%[-\d.]*_?[cps]/.exec(format)?.[0];
+  if (charConversion) return format.replace(charConversion, () => toPrintable(unit));
+  const value = unit.reduceRight((sum, byte) => sum * 256 + byte, 0);
+  return formatNumber(format, value);
+}
+
 function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): string {
   let text = "";
   let offset = 0;
-  const formatUnit = (format: string, unit: Uint8Array): string => {
-    const charConversion = /%[-\d.]*_?[cps]/.exec(format)?.[0];
-    if (charConversion) return format.replace(charConversion, () => toPrintable(unit));
-    const value = unit.reduceRight((sum, byte) => sum * 256 + byte, 0);
-    return formatNumber(format, value);
-  };
-  for (const { repeatCount, size, format } of pieces)
+  for (const { repeatCount, size, format } of pieces) {
     for (let i = 0; i < repeatCount; i++) {
       // Omit the format's trailing spaces in its last repetition.
       const unitFormat = repeatCount > 1 && i === repeatCount - 1 ? format.replace(/ +$/, "") : format;
+      // A unit past the end of the input is printed as spaces of the same width.
       const isMissing = size > 0 && offset >= bytes.length;
       const part = formatUnit(unitFormat, isMissing ? new Uint8Array(size) : bytes.subarray(offset, offset + size));
       text += isMissing ? " ".repeat(part.length) : part;
       offset += size;
     }
+  }
   return text;
 }
 
@@ -77,18 +83,19 @@ export const hexdump: Program = async (process) => {
       line: (bytes) => applyFormat(pieces, bytes),
     });
   }
+
   const isCanonical = options.has("C") || commandName(process) === "hd";
   const letter = Object.keys(UNITS).find(options.has);
   const unit = letter === undefined ? integerUnit("x", 2) : UNITS[letter];
   const digits = isCanonical ? 8 : 7;
+  const dataWidth = (BYTES_PER_LINE / unit.size) * unit.width;
+  const formatLine = (bytes: Uint8Array, offset: number): string =>
+    hex(offset, digits) + formatUnits(bytes, unit).padEnd(dataWidth);
   return dump(process, options.rest, {
     ...limits,
     width: BYTES_PER_LINE,
     isVerbose,
-    line: isCanonical
-      ? canonical
-      : (bytes, offset) =>
-          hex(offset, digits) + formatUnits(bytes, unit).padEnd((BYTES_PER_LINE / unit.size) * unit.width),
+    line: isCanonical ? canonical : formatLine,
     end: (offset) => hex(offset, digits),
   });
 };

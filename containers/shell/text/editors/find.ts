@@ -4,9 +4,11 @@ import { fromBytes, toBytes } from "../bytes.js";
 import type { Regex, RegexMatch } from "../regex.js";
 import type { EditBuffer, TextPosition } from "./buffer.js";
 
+const ONLY_ASCII = /^[\0-\x7f]*$/;
+
 /** Converts a line to the binary string that regular expressions work on. */
-export const toRegexText = (line: string): string => (/^[\0-\x7f]*$/.test(line) ? line : fromBytes(encode(line)));
-export const fromRegexText = (text: string): string => (/^[\0-\x7f]*$/.test(text) ? text : decode(toBytes(text)));
+export const toRegexText = (line: string): string => (ONLY_ASCII.test(line) ? line : fromBytes(encode(line)));
+export const fromRegexText = (text: string): string => (ONLY_ASCII.test(text) ? text : decode(toBytes(text)));
 
 export interface FoundText {
   readonly from: TextPosition;
@@ -18,14 +20,18 @@ export interface FoundText {
 /** Finds the matches in a line, as column ranges in order. */
 export type LineSearch = (line: string) => readonly (readonly [from: number, to: number])[];
 
+/** Searches for literal text, ignoring case. */
 export const plainSearch =
   (wanted: string): LineSearch =>
   (line) => {
-    const found: (readonly [number, number])[] = [];
-    // Lowercasing can change a string's length (as for İ), which would shift the columns. Match case-sensitively then.
+    if (wanted === "") return [];
+    // Lowercasing can change a line's length (as for İ), which would shift the columns. Such a line is searched
+    // case-sensitively.
     const canIgnoreCase = line.toLowerCase().length === line.length;
-    const [text, part] = canIgnoreCase ? [line.toLowerCase(), wanted.toLowerCase()] : [line, wanted];
-    for (let at = part === "" ? -1 : text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length))
+    const text = canIgnoreCase ? line.toLowerCase() : line;
+    const part = canIgnoreCase ? wanted.toLowerCase() : wanted;
+    const found: (readonly [number, number])[] = [];
+    for (let at = text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length))
       found.push([at, at + part.length]);
     return found;
   };
@@ -47,6 +53,7 @@ export const regexSearch =
       const match: RegexMatch | undefined = regex.find(text, index);
       if (!match) break;
       found.push([columnOf(match.start), columnOf(match.end)]);
+      // Step past an empty match, which would otherwise be found again.
       index = match.end > match.start ? match.end : match.end + 1;
     }
     return found;
@@ -59,20 +66,26 @@ export function findFrom(
   position: TextPosition,
   isBackward = false,
 ): FoundText | undefined {
-  // The starting line is visited twice: in the first iteration, and in the last, after the search has wrapped around.
-  // Only on that line are matches compared with the starting column.
+  const direction = isBackward ? -1 : 1;
+  const isAheadOfStart = (column: number): boolean =>
+    isBackward ? column < position.column : column > position.column;
+  // The starting line is visited twice. The first iteration searches the part ahead of the starting column. The last
+  // iteration searches the rest, after the search has wrapped around.
   for (let i = 0; i <= lines.length; i++) {
-    const line = (position.line + (isBackward ? -i : i) + 2 * lines.length) % lines.length;
+    const line = (position.line + direction * i + 2 * lines.length) % lines.length;
     const isFirst = i === 0;
     const isLast = i === lines.length;
     const hits = search(lines[line]).filter(([from]) => {
-      if (isFirst) return isBackward ? from < position.column : from > position.column;
-      if (isLast) return isBackward ? from >= position.column : from <= position.column;
+      if (isFirst) return isAheadOfStart(from);
+      if (isLast) return !isAheadOfStart(from);
       return true;
     });
     const hit = isBackward ? hits.at(-1) : hits[0];
+    if (!hit) continue;
+
+    const [from, to] = hit;
     const isWrapped = isLast || (isBackward ? line > position.line : line < position.line);
-    if (hit) return { from: { line, column: hit[0] }, to: { line, column: hit[1] }, isWrapped };
+    return { from: { line, column: from }, to: { line, column: to }, isWrapped };
   }
   return undefined;
 }

@@ -8,6 +8,10 @@ import { nextCharIndex, previousCharIndex, toLineIndex, toScreenColumn } from ".
  * cursor returns there after passing shorter lines.
  */
 export class VerticalMoves {
+  /**
+   * The goal column, and the position where the last vertical move ended. The goal applies only while the cursor is at
+   * that position.
+   */
   private goal: { readonly at: TextPosition; readonly columns: number } | undefined;
 
   constructor(
@@ -19,11 +23,12 @@ export class VerticalMoves {
   to(delta: number): TextPosition {
     const { lines, cursor } = this.buffer;
     const line = Math.max(0, Math.min(lines.length - 1, cursor.line + delta));
-    const continuesVerticalMove = this.goal?.at.line === cursor.line && this.goal.at.column === cursor.column;
-    const columns =
-      continuesVerticalMove && this.goal
-        ? this.goal.columns
-        : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
+    const { goal } = this;
+    const continuesVerticalMove =
+      goal !== undefined && goal.at.line === cursor.line && goal.at.column === cursor.column;
+    const columns = continuesVerticalMove
+      ? goal.columns
+      : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
     const position = { line, column: toLineIndex(lines[line], columns, this.tab()) };
     this.goal = { at: position, columns };
     return position;
@@ -68,10 +73,7 @@ export function previousWord(buffer: EditBuffer, { line, column }: TextPosition)
   const text = buffer.lines[line];
   let index = column;
   while (index > 0 && !WORD.test(text[index - 1])) index--;
-  if (index === 0 && line > 0)
-    return column === 0
-      ? previousWord(buffer, { line: line - 1, column: buffer.lines[line - 1].length })
-      : { line, column: 0 };
+  if (column === 0 && line > 0) return previousWord(buffer, { line: line - 1, column: buffer.lines[line - 1].length });
   while (index > 0 && WORD.test(text[index - 1])) index--;
   return { line, column: index };
 }

@@ -78,6 +78,7 @@ export class TextRows {
     return { line, row: Math.max(0, row - remainingRows) };
   }
 
+  /** The row `count` rows down, clamped to the last. */
   down(from: TextRow, count: number): TextRow {
     let { line, row } = from;
     let remainingRows = count;

@@ -8,18 +8,22 @@ function findNextMatch(search: GrepSearch, line: string, from: number): RegexMat
   let best: RegexMatch | undefined;
   for (const pattern of search.patterns) {
     const match = pattern.find(line, from);
-    if (match && (!best || match.start < best.start || (match.start === best.start && match.end > best.end)))
-      best = match;
+    if (!match) continue;
+    const isBetter = !best || match.start < best.start || (match.start === best.start && match.end > best.end);
+    if (isBetter) best = match;
   }
   return best;
 }
+
+/** Returns the index to continue searching from. It steps past an empty match, which would otherwise be found again. */
+const indexAfter = ({ start, end }: RegexMatch): number => (end > start ? end : end + 1);
 
 function* matchedParts(search: GrepSearch, line: string): Generator<string> {
   for (let index = 0; index <= line.length; ) {
     const match = findNextMatch(search, line, index);
     if (!match) return;
     if (match.end > match.start) yield line.slice(match.start, match.end);
-    index = match.end > match.start ? match.end : match.end + 1;
+    index = indexAfter(match);
   }
 }
 
@@ -36,7 +40,7 @@ function highlightMatches(search: GrepSearch, line: string): string {
     if (!match) break;
     text += line.slice(from, match.start) + paint(line.slice(match.start, match.end));
     from = match.end;
-    index = match.end > match.start ? match.end : match.end + 1;
+    index = indexAfter(match);
   }
   return text + line.slice(from);
 }

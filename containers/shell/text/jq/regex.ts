@@ -12,17 +12,15 @@ function hasNestedQuantifier(source: string): boolean {
   let isAfterRepeatingGroup = false;
   // A token is an escape, a character class, a `{min,max}` quantifier or a single character.
   for (const [token] of source.matchAll(/\\.|\[\^?\]?(?:\\.|[^\]\\])*\]|[()*+|]|\{\d+,\d*\}|./gs)) {
-    if (token === "(") groupHasRepeat.push(false);
-    else if (token === ")") {
-      const hasRepeat = groupHasRepeat.length > 1 && groupHasRepeat.pop();
-      groupHasRepeat[groupHasRepeat.length - 1] ||= hasRepeat === true;
-      isAfterRepeatingGroup = hasRepeat === true;
-      continue;
-    } else if (/^(?:[*+]|\{)/.test(token)) {
-      if (isAfterRepeatingGroup) return true;
-      groupHasRepeat[groupHasRepeat.length - 1] = true;
-    } else if (token === "|") groupHasRepeat[groupHasRepeat.length - 1] = true;
+    const isQuantifier = /^(?:[*+]|\{)/.test(token);
+    if (isQuantifier && isAfterRepeatingGroup) return true;
+
     isAfterRepeatingGroup = false;
+    if (token === "(") groupHasRepeat.push(false);
+    else if (token === ")" && groupHasRepeat.length > 1) isAfterRepeatingGroup = groupHasRepeat.pop() === true;
+
+    // A group also contains whatever its nested groups contain.
+    if (isQuantifier || token === "|" || isAfterRepeatingGroup) groupHasRepeat[groupHasRepeat.length - 1] = true;
   }
   return false;
 }
@@ -30,10 +28,13 @@ function hasNestedQuantifier(source: string): boolean {
 function compile(source: string, flags: string): RegExp {
   const invalid = /[^gimnpslx]/.exec(flags);
   if (invalid) throw new JqError(`${flags} is not a valid modifier string`);
+  // With the flag `x`, whitespace and comments in the pattern are ignored.
   const text = flags.includes("x") ? source.replace(/\s+|#.*$/gm, "") : source;
+  const ignoreCaseFlag = flags.includes("i") ? "i" : "";
+  // With the flag `s` or `p`, `.` also matches newlines.
+  const dotAllFlag = /[sp]/.test(flags) ? "s" : "";
   try {
-    // jq's `s` means that `.` matches newlines too
-    return new RegExp(text, `gdu${flags.includes("i") ? "i" : ""}${/[sp]/.test(flags) ? "s" : ""}`);
+    return new RegExp(text, `gdu${ignoreCaseFlag}${dotAllFlag}`);
   } catch {
     throw new JqError(`${source} (at offset 0) is not a valid regex`);
   }
@@ -50,6 +51,19 @@ const describeCapture = (
   string: part ?? null,
 });
 
+function describeMatch(text: string, match: RegExpExecArray): JsonObject {
+  const names = Object.keys(match.groups ?? {});
+  const captures = match.slice(1).map((group: string | undefined, i): JqJson => {
+    const groupStart = match.indices?.[i + 1]?.[0];
+    // A match does not map group numbers to names, so find the named group with the same offset and text.
+    const name = names.find(
+      (groupName) => match.indices?.groups?.[groupName]?.[0] === groupStart && match.groups?.[groupName] === group,
+    );
+    return objectOf({ ...describeCapture(text, groupStart, group), name: name ?? null });
+  });
+  return objectOf({ ...describeCapture(text, match.index, match[0]), captures });
+}
+
 /**
  * Returns the matches in the format of jq's `match`, with offsets in code points. If `isTest` is set, only returns
  * whether there is a match.
@@ -62,22 +76,13 @@ export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: bo
     throw new JqError(`${describeValue(flags)} is not a string (${typeOf(flags)})`);
   if (text.length > MAX_UNCHECKED_LENGTH && hasNestedQuantifier(pattern))
     throw new JqError(`${pattern} could take too long: it repeats a group that repeats something itself`);
+
   const regex = compile(pattern, flags ?? "");
   const isGlobal = (flags ?? "").includes("g");
   const found: JsonObject[] = [];
   for (const match of text.matchAll(regex)) {
     if (isTest) return true;
-    const names = Object.keys(match.groups ?? {});
-    const captures = match.slice(1).map((group: string | undefined, i): JqJson => {
-      // A match does not map group numbers to names, so find the named group with the same offset and text.
-      const name = names.find(
-        (groupName) =>
-          match.indices?.groups?.[groupName]?.[0] === match.indices?.[i + 1]?.[0] &&
-          match.groups?.[groupName] === group,
-      );
-      return objectOf({ ...describeCapture(text, match.indices?.[i + 1]?.[0], group), name: name ?? null });
-    });
-    found.push(objectOf({ ...describeCapture(text, match.index, match[0]), captures }));
+    found.push(describeMatch(text, match));
     if (!isGlobal) break;
   }
   return isTest ? false : found;

@@ -1,6 +1,7 @@
 /** The syntax tree of a filter. */
 import type { JqJson } from "./json.js";
 
+/** The destructuring pattern after `as`, such as `$x`, `[$a, $b]` or `{key: $value}`. */
 export type JqPattern =
   | { readonly kind: "variable"; readonly name: string }
   | { readonly kind: "array"; readonly items: readonly JqPattern[] }

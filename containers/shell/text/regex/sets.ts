@@ -1,4 +1,4 @@
-/** Sets of bytes, with 1 for each byte in the set. */
+/** A set of bytes. The array has an element for each byte value: 1 if the byte is in the set, and otherwise 0. */
 export type ByteSet = Uint8Array;
 
 export const createByteSet = (has: (code: number) => boolean): ByteSet =>
@@ -8,6 +8,11 @@ export const inverse = (set: ByteSet): ByteSet => set.map((has) => 1 - has);
 export const union = (left: ByteSet, right: ByteSet): ByteSet => left.map((has, code) => has | right[code]);
 export const intersects = (left: ByteSet, right: ByteSet): boolean =>
   left.some((has, code) => has === 1 && right[code] === 1);
+
+const TAB_CODE = 9;
+const SPACE_CODE = 32;
+const UNDERSCORE_CODE = 95;
+const DELETE_CODE = 127;
 
 const inRange = (from: string, to: string) => {
   const first = from.charCodeAt(0);
@@ -20,7 +25,8 @@ const digit = inRange("0", "9");
 const alpha = (code: number): boolean => upper(code) || lower(code);
 const alnum = (code: number): boolean => alpha(code) || digit(code);
 const graph = inRange("!", "~");
-const space = (code: number): boolean => code === 32 || (code >= 9 && code <= 13);
+const controlSpace = inRange("\t", "\r");
+const space = (code: number): boolean => code === SPACE_CODE || controlSpace(code);
 
 /** `[:alpha:]` and the other classes, as in the C locale. */
 export const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
@@ -31,15 +37,15 @@ export const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   alnum,
   graph,
   space,
-  blank: (code) => code === 32 || code === 9,
-  cntrl: (code) => code < 32 || code === 127,
+  blank: (code) => code === SPACE_CODE || code === TAB_CODE,
+  cntrl: (code) => code < SPACE_CODE || code === DELETE_CODE,
   print: inRange(" ", "~"),
   punct: (code) => graph(code) && !alnum(code),
   xdigit: (code) => digit(code) || inRange("a", "f")(code) || inRange("A", "F")(code),
 };
 
-/** Whether this is a letter, a digit or an underscore (95), as for `\w`. */
-export const isWord = (code: number): boolean => alnum(code) || code === 95;
+/** Whether a byte is a letter, a digit or an underscore, as for `\w`. */
+export const isWord = (code: number): boolean => alnum(code) || code === UNDERSCORE_CODE;
 export const WORD = createByteSet(isWord);
 export const SPACE = createByteSet(space);
 export const ANY = createByteSet(() => true);

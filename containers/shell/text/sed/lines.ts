@@ -11,15 +11,20 @@ export class LineSource {
   /** The file that the current line came from. */
   path = "-";
   lineNumber = 0;
-  /** A file could not be read. */
+  /** Whether any file could not be read. */
   hasFailed = false;
   /** Whether the current line has no trailing newline. */
   lacksNewline = false;
+
+  /** The current batch of lines. `position` is the index of the next line to return. */
   private lines: readonly string[] = [];
   private position = 0;
   private endsWithNewline = true;
+
+  /** The remaining batches of the open file. Undefined if no file is open. */
   private batches: AsyncGenerator<Lines> | undefined;
   private close = (): void => {};
+  /** The file that is being read. After a look-ahead, it can be a later file than `path`. */
   private nextPath = "-";
   private readonly remainingPaths: string[];
 
@@ -32,7 +37,7 @@ export class LineSource {
   }
 
   async next(): Promise<string | undefined> {
-    if (this.position === this.lines.length && !(await this.fill())) return undefined;
+    if (this.needsInput && !(await this.fill())) return undefined;
     this.path = this.nextPath;
     this.lineNumber++;
     const line = this.lines[this.position++];
@@ -45,13 +50,14 @@ export class LineSource {
     return this.position === this.lines.length;
   }
 
+  /** Whether the current line is the last one. This may read more input. */
   async isLast(): Promise<boolean> {
-    return this.position === this.lines.length && !(await this.fill());
+    return this.needsInput && !(await this.fill());
   }
 
   /** Reads the next batch of lines, opening the next file if needed. Returns false at the end of all input. */
   private async fill(): Promise<boolean> {
-    for (;;)
+    for (;;) {
       try {
         if (!this.batches) {
           const path = this.remainingPaths.shift();
@@ -64,7 +70,8 @@ export class LineSource {
         const { value, done } = await this.batches.next();
         if (!done) {
           this.position = 0;
-          ({ lines: this.lines, endsWithNewline: this.endsWithNewline } = value);
+          this.lines = value.lines;
+          this.endsWithNewline = value.endsWithNewline;
           return true;
         }
         this.batches = undefined;
@@ -75,5 +82,6 @@ export class LineSource {
         this.batches = undefined;
         this.hasFailed = true;
       }
+    }
   }
 }

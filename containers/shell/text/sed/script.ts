@@ -16,6 +16,7 @@ export type SedAddress =
   /** Ends a range at a multiple of N, written `,~N`. */
   | { readonly kind: "multiple"; readonly of: number };
 
+/** The letter of a case conversion in a replacement, such as `\U`. */
 export type CaseChange = "U" | "L" | "u" | "l" | "E";
 export type ReplacementPart = string | { readonly group: number } | { readonly change: CaseChange };
 
@@ -25,7 +26,9 @@ export interface Substitution {
   readonly isGlobal: boolean;
   /** The number of the first match to replace. */
   readonly nth: number;
+  /** The `p` flag: print the line if a replacement was made. */
   readonly prints: boolean;
+  /** The file of the `w` flag, to which changed lines are written. */
   readonly file?: string;
 }
 
@@ -55,6 +58,7 @@ export type Action =
 export interface SedCommand {
   readonly from?: SedAddress;
   readonly to?: SedAddress;
+  /** Whether the address is followed by `!`, which selects the lines that do not match. */
   readonly isInverse: boolean;
   readonly action: Action;
   /** The command's position in the script. It is the key under which `Sed` tracks the command's address range. */

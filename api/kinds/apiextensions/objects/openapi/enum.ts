@@ -28,5 +28,8 @@ export function enumTest(members: readonly unknown[]): (value: unknown) => boole
 }
 
 /** Converts a code point to a string. Surrogates and out-of-range values become the replacement character. */
-const characterOf = (code: number | bigint): string =>
-  code >= 0 && code <= 0x10ffff && !(code >= 0xd800 && code < 0xe000) ? String.fromCodePoint(Number(code)) : "\ufffd";
+function characterOf(code: number | bigint): string {
+  const isInRange = code >= 0 && code <= 0x10ffff;
+  const isSurrogate = code >= 0xd800 && code < 0xe000;
+  return isInRange && !isSurrogate ? String.fromCodePoint(Number(code)) : "\ufffd";
+}

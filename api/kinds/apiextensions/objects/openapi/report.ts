@@ -16,7 +16,7 @@ export interface SchemaViolation {
 
 export class SchemaReport {
   readonly errors: SchemaViolation[] = [];
-  /** A score that grows with the checks that were run or passed. */
+  /** A score for how well the value matched the schema. It grows with the checks that were run or passed. */
   matches = 0;
   #messages: Set<string> | undefined;
 

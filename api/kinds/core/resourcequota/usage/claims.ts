@@ -1,4 +1,4 @@
-/** Source: pkg/quota/v1/evaluator/core/persistent_volume_claims.go. */
+/** Charges PersistentVolumeClaims to quotas. Source: pkg/quota/v1/evaluator/core/persistent_volume_claims.go. */
 
 import { compareQuantity } from "../../../../machinery/quantity.js";
 import type { ResourceList } from "../../../resource-list.js";
@@ -10,7 +10,10 @@ import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelec
 const CLAIMS = "persistentvolumeclaims";
 const COUNT = objectCountName("", CLAIMS);
 const STORAGE = "requests.storage";
-/** The suffix of per-class quota names, as in `gold.storageclass.storage.k8s.io/requests.storage`. */
+/**
+ * Separates the StorageClass from the resource in a quota name such as
+ * `gold.storageclass.storage.k8s.io/requests.storage`.
+ */
 const OF_CLASS = ".storageclass.storage.k8s.io/";
 
 /**
@@ -21,7 +24,8 @@ function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined 
   const requested: string | undefined = spec?.resources?.requests?.storage;
   if (requested === undefined) return undefined;
   const allocated: string | undefined = status?.allocatedResources?.storage;
-  return roundUpAmount(allocated !== undefined && compareQuantity(allocated, requested) > 0 ? allocated : requested, 0);
+  const larger = allocated !== undefined && compareQuantity(allocated, requested) > 0 ? allocated : requested;
+  return roundUpAmount(larger, 0);
 }
 
 function usage(claim: PersistentVolumeClaim): ResourceList {

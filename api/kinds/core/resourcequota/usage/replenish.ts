@@ -32,7 +32,10 @@ const CHANGES_CHARGE: Readonly<Record<string, KindHook<[object: ApiObject, old: 
     !semanticEqual(chargedFieldsOf(claim), chargedFieldsOf(old)),
 };
 
-/** Whether a change may lower the object's charge, or move it to another quota. `now` in milliseconds. */
+/**
+ * Whether a change may lower the object's quota usage, or move that usage to another quota. `now` is in milliseconds
+ * since the epoch.
+ */
 export function changesCharge(
   group: string,
   resource: string,

@@ -1,4 +1,4 @@
-/** Source: pkg/quota/v1/evaluator/core/services.go. */
+/** Charges Services to quotas. Source: pkg/quota/v1/evaluator/core/services.go. */
 import type { Service, ServiceSpec } from "../../../schema/api/core.v1.js";
 import { objectCountName, type QuotaEvaluator } from "./evaluator.js";
 

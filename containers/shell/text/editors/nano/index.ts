@@ -9,19 +9,24 @@ import { NanoEditor } from "./editor.js";
 const OPTIONS =
   "i,autoindent E,tabstospaces l,linenumbers v,view T,tabsize: w,nowrap S,softwrap m,mouse c,constantshow x,nohelp B,backup L,nonewlines t Y,syntax:";
 
+const DEFAULT_TAB_WIDTH = 8;
+/** Matches `set NAME [VALUE]` and `unset NAME`. */
+const NANORC_SETTING = /^[ \t]*(set|unset)[ \t]+(\w+)(?:[ \t]+(\S+))?/gm;
+
 /** Reads the `set` lines of the system's and the user's nanorc. */
 function readNanorc({ files, env }: Process): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
-  for (const path of ["/etc/nanorc", `${env.get("HOME") ?? ""}/.nanorc`])
-    for (const [, verb, name, value = ""] of (tryCall(() => decode(files.read(path))) ?? "").matchAll(
-      /^[ \t]*(set|unset)[ \t]+(\w+)(?:[ \t]+(\S+))?/gm,
-    ))
+  for (const path of ["/etc/nanorc", `${env.get("HOME") ?? ""}/.nanorc`]) {
+    const text = tryCall(() => decode(files.read(path))) ?? "";
+    for (const [, verb, name, value = ""] of text.matchAll(NANORC_SETTING)) {
       if (verb === "set") settings.set(name, value);
       else settings.delete(name);
+    }
+  }
   return settings;
 }
 
-/** The editor nano. `+12,3` before a file is the line and column to begin at. */
+/** The nano editor. An argument such as `+12,3` gives the line and column where the cursor starts. */
 export const nano: Program = async (process) => {
   const terminal = findTerminal(process);
   if (!terminal) throw new CommandError("it needs a terminal, as `kubectl exec -it` gives one");
@@ -30,9 +35,10 @@ export const nano: Program = async (process) => {
     process.args.filter((arg) => arg !== startPosition),
     OPTIONS,
   );
+
   const nanorc = readNanorc(process);
   const editor = new NanoEditor(editorFiles(process.files), {
-    tab: Math.max(1, Number(options.value("T") ?? nanorc.get("tabsize")) || 8),
+    tab: Math.max(1, Number(options.value("T") ?? nanorc.get("tabsize")) || DEFAULT_TAB_WIDTH),
     hasNumbers: options.has("l") || nanorc.has("linenumbers"),
     autoIndents: options.has("i") || nanorc.has("autoindent"),
     expandsTabs: options.has("E") || nanorc.has("tabstospaces"),

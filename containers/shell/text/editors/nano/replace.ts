@@ -1,4 +1,4 @@
-/** ^\: search and replace, with a prompt for each match. */
+/** nano's search and replace command (Ctrl+\), which prompts for each match. */
 import { type EditBuffer, isBefore, type TextPosition } from "../buffer.js";
 import { type FoundText, findFrom, plainSearch } from "../find.js";
 import type { NanoPrompt } from "./prompt.js";
@@ -25,20 +25,21 @@ function findNextMatch({ buffer, searchText }: ReplaceContext, from: TextPositio
 /** Replaces all remaining matches, a line at a time, and returns their number. */
 function replaceRest({ buffer, searchText, replacement }: ReplaceContext, from: TextPosition): number {
   let count = 0;
-  // A replacement can add lines. The loop skips those, so that inserted text is not replaced again.
-  for (let line = from.line; line < buffer.lines.length; ) {
+  for (let line = from.line; line < buffer.lines.length; line++) {
     const old = buffer.lines[line];
     const hits = plainSearch(searchText)(old).filter(([start]) => line > from.line || start >= from.column);
+    if (hits.length === 0) continue;
+
     let newLine = "";
     let end = 0;
     for (const [start, stop] of hits) {
       newLine += old.slice(end, start) + replacement;
       end = stop;
     }
-    if (hits.length > 0)
-      buffer.cursor = buffer.replace({ line, column: 0 }, { line, column: old.length }, newLine + old.slice(end));
+    buffer.cursor = buffer.replace({ line, column: 0 }, { line, column: old.length }, newLine + old.slice(end));
     count += hits.length;
-    line = hits.length > 0 ? buffer.cursor.line + 1 : line + 1;
+    // A replacement can add lines. Skip them, so that inserted text is not replaced again.
+    line = buffer.cursor.line;
   }
   return count;
 }
@@ -60,8 +61,10 @@ export function replaceFrom(context: ReplaceContext, from: TextPosition, count =
   buffer.cursor = match.from;
   const answer = (key: string): void => {
     if (key === "N") replaceFrom(context, match.to, count);
-    else if (key === "Y") replaceFrom(context, buffer.replace(match.from, match.to, replacement), count + 1);
-    else finish(count + replaceRest(context, match.from));
+    else if (key === "Y") {
+      const replacementEnd = buffer.replace(match.from, match.to, replacement);
+      replaceFrom(context, replacementEnd, count + 1);
+    } else finish(count + replaceRest(context, match.from));
   };
   context.prompt({ label: "Replace this instance? ", keys: { Y: "Yes", N: "No", A: "All" }, answer });
 }

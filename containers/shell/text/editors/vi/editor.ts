@@ -18,6 +18,15 @@ interface LastChange {
   readonly keys: readonly ViKey[];
 }
 
+/** Reads the start of a command: an optional count, an optional register such as `"a`, and the command's first key. */
+function* readCommandStart(): ViSteps<{ key: string; count: number | undefined; register: string | undefined }> {
+  const { key, count } = yield* readCount(yield);
+  if (key !== '"') return { key, count, register: undefined };
+  const register = (yield).name;
+  const afterRegister = yield* readCount(yield);
+  return { key: afterRegister.key, count: afterRegister.count ?? count, register };
+}
+
 export class ViEditor implements FullScreen {
   private readonly vi: ViSession;
   /** The command loop, as a generator that receives the next key at each `yield`. */
@@ -34,6 +43,7 @@ export class ViEditor implements FullScreen {
     this.steps.next();
   }
 
+  /** The exit status, or undefined while the editor is running. */
   get status(): number | undefined {
     return this.vi.status;
   }
@@ -55,10 +65,14 @@ export class ViEditor implements FullScreen {
   press(name: string, text?: string): void {
     this.vi.message = "";
     const { mode, typed } = this.vi;
+    const isNormalMode = mode === "" && typed === undefined;
     // In normal mode, wrap pasted text in `i` and Escape, so that it is inserted instead of being run as commands.
-    const isNormalModePaste = name === "paste" && mode === "" && typed === undefined;
-    for (const key of isNormalModePaste ? [{ name: "i" }, { name, text }, { name: "escape" }] : [{ name, text }])
-      this.feedKey(key);
+    const isNormalModePaste = name === "paste" && isNormalMode;
+    if (isNormalModePaste) this.feedKey({ name: "i" });
+    this.feedKey({ name, text });
+    if (isNormalModePaste) this.feedKey({ name: "escape" });
+
+    // If the key was `.`, it has queued the keys of the last change.
     for (let key = this.replayQueue.shift(); key && this.status === undefined; key = this.replayQueue.shift())
       this.feedKey(key);
   }
@@ -76,14 +90,7 @@ export class ViEditor implements FullScreen {
     const { vi } = this;
     for (;;) {
       vi.buffer.endUndoStep();
-      let register: string | undefined;
-      let { key, count } = yield* readCount(yield);
-      if (key === '"') {
-        register = (yield).name;
-        const next = yield* readCount(yield);
-        ({ key } = next);
-        count = next.count ?? count;
-      }
+      const { key, count, register } = yield* readCommandStart();
       if (key === ".") {
         this.repeat(count, register);
         continue;
@@ -104,15 +111,14 @@ export class ViEditor implements FullScreen {
     }
   }
 
+  /** Queues the keys of the last change for replay. A new count or register replaces the recorded one. */
   private repeat(count: number | undefined, register: string | undefined): void {
     if (!this.lastChange) return;
-    const { keys, ...before } = this.lastChange;
-    const times = count ?? before.count;
-    const name = register ?? before.register;
-    const registerAndCountKeys = [
-      ...(name === undefined ? [] : ['"', name]),
-      ...(times === undefined ? "" : String(times)),
-    ];
-    this.replayQueue = [...registerAndCountKeys.map((keyName) => ({ name: keyName })), ...keys];
+    const repeatCount = count ?? this.lastChange.count;
+    const registerName = register ?? this.lastChange.register;
+    const registerKeys = registerName === undefined ? [] : ['"', registerName];
+    const countKeys = repeatCount === undefined ? [] : [...String(repeatCount)];
+    const prefixKeys = [...registerKeys, ...countKeys].map((name) => ({ name }));
+    this.replayQueue = [...prefixKeys, ...this.lastChange.keys];
   }
 }

@@ -7,7 +7,11 @@ import { findTerminal, runFullScreen } from "../../../terminal/full-screen.js";
 import { editorFiles } from "../file.js";
 import { ViEditor } from "./editor.js";
 
-/** The editor vi, with the keys of vim. */
+/** Matches a line of `.vimrc` that runs `:se`, `:set` or `:setlocal`. Other lines are ignored. */
+const SET_COMMAND = /^\s*:?\s*se(?:t|tlocal)?\s/;
+const TRAILING_COMMENT = /\s".*$/;
+
+/** The vi editor, with vim's key bindings. */
 export const vi: Program = async (process) => {
   const terminal = findTerminal(process);
   if (!terminal) throw new CommandError("it needs a terminal, as `kubectl exec -it` gives one");
@@ -16,15 +20,21 @@ export const vi: Program = async (process) => {
     process.args.filter((arg) => !startCommands.includes(arg)),
     "R,readonly n N c:,cmd u: i:,noplugin",
   );
+
   const [path] = options.rest;
   const editor = new ViEditor(editorFiles(process.files));
   if (path === "-") editor.show(decode(await readAll(process, openInput(process, "-"))));
   else if (path !== undefined) editor.open(path);
+
   const vimrc = tryCall(() => decode(process.files.read(`${process.env.get("HOME") ?? ""}/.vimrc`))) ?? "";
-  for (const line of vimrc.split("\n"))
-    if (/^\s*:?\s*se(?:t|tlocal)?\s/.test(line)) editor.command(line.replace(/\s".*$/, ""));
+  for (const line of vimrc.split("\n")) {
+    if (SET_COMMAND.test(line)) editor.command(line.replace(TRAILING_COMMENT, ""));
+  }
   if (options.has("R") || /view$/.test(process.args[0])) editor.command("set readonly");
+  // The argument `+COMMAND` runs a command, and `+` alone goes to the last line.
   for (const start of startCommands) editor.command(start === "+" ? "$" : start.slice(1));
   for (const line of options.values("c")) editor.command(line);
-  return runFullScreen(process, terminal, editor, false);
+
+  const treatsEscapeAsAlt = false;
+  return runFullScreen(process, terminal, editor, treatsEscapeAsAlt);
 };

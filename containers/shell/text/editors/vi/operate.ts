@@ -21,6 +21,7 @@ export function* operate(
   else if (key === ">" || key === "<") shift(vi, range, key === ">" ? count : -count);
   else if (key.startsWith("g")) recase(vi, range, key.slice(1));
   else {
+    // The operator is `c`, which replaces the range with typed text.
     yank(vi, range, register);
     const indent = range.isLinewise ? indentOf(vi, range.from.line) : "";
     vi.cursor = vi.buffer.replace(range.from, range.to, indent);
