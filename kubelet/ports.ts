@@ -57,9 +57,9 @@ export function connectionRefusedMessage(container: ContainerSpec, probe: Probe,
   if (probe.grpc)
     return `timeout: failed to connect service "${ip}:${probe.grpc.port}" within ${probe.timeoutSeconds || 1}s: context deadline exceeded`;
   const address = `${ip}:${resolveProbePort(container, probe) ?? 0}`;
-  const dial = `dial tcp ${address}: connect: connection refused`;
-  if (!probe.httpGet) return dial;
+  const dialError = `dial tcp ${address}: connect: connection refused`;
+  if (!probe.httpGet) return dialError;
   const { scheme = "HTTP", path = "/" } = probe.httpGet;
   const absolutePath = path.startsWith("/") ? path : `/${path}`;
-  return `Get "${scheme.toLowerCase()}://${address}${absolutePath}": ${dial}`;
+  return `Get "${scheme.toLowerCase()}://${address}${absolutePath}": ${dialError}`;
 }

@@ -7,18 +7,18 @@ export function throttle<Args extends readonly unknown[]>(
   pauseMs: number,
 ): (...args: Args) => void {
   let isBusy = false;
-  let next: Args | undefined;
+  let pendingArgs: Args | undefined;
   const call = (...args: Args): void => {
     if (isBusy) {
-      next = args;
+      pendingArgs = args;
       return;
     }
     isBusy = true;
     void work(...args).finally(() =>
       setTimeout(() => {
         isBusy = false;
-        const waiting = next;
-        next = undefined;
+        const waiting = pendingArgs;
+        pendingArgs = undefined;
         if (waiting) call(...waiting);
       }, pauseMs),
     );

@@ -11,7 +11,7 @@ import type { ClusterMethods } from "../calls/index.js";
 import { booleanParameter, durationParameter, integerParameter } from "./parameters.js";
 import { GONE, rethrowAsTimeout } from "./wait.js";
 
-const optional = (query: URLSearchParams, name: string): string | undefined => query.get(name) || undefined;
+const optionalParameter = (query: URLSearchParams, name: string): string | undefined => query.get(name) || undefined;
 
 const PATCH_TYPES = ["strategic", "merge", "json"] as const;
 
@@ -33,19 +33,19 @@ function parsePatchBody(body: Buffer): object {
  */
 export const objectRoutes = (calls: ClusterMethods, mayOpenPorts: boolean): ControlRoutes => ({
   "POST objects/get": (query) =>
-    calls.get(requiredParameter(query, "object"), { namespace: optional(query, "namespace") }),
+    calls.get(requiredParameter(query, "object"), { namespace: optionalParameter(query, "namespace") }),
   "POST objects/list": async (query) => ({
     items: await calls.list(requiredParameter(query, "kind"), {
-      namespace: optional(query, "namespace"),
+      namespace: optionalParameter(query, "namespace"),
       allNamespaces: booleanParameter(query, "allNamespaces"),
-      labels: optional(query, "labels"),
-      fields: optional(query, "fields"),
+      labels: optionalParameter(query, "labels"),
+      fields: optionalParameter(query, "fields"),
     }),
   }),
   async "POST objects/delete"(query) {
     await calls
       .delete(requiredParameter(query, "object"), {
-        namespace: optional(query, "namespace"),
+        namespace: optionalParameter(query, "namespace"),
         wait: !booleanParameter(query, "noWait"),
         ignoreNotFound: booleanParameter(query, "ignoreNotFound"),
         timeoutMs: durationParameter(query, "within"),
@@ -57,34 +57,36 @@ export const objectRoutes = (calls: ClusterMethods, mayOpenPorts: boolean): Cont
     const type = PATCH_TYPES.find((name) => name === query.get("type"));
     if (!type && query.get("type")) throw badRequest(`type must be one of ${PATCH_TYPES.join(", ")}`);
     return calls.patch(requiredParameter(query, "object"), parsePatchBody(body), {
-      namespace: optional(query, "namespace"),
-      subresource: optional(query, "subresource"),
+      namespace: optionalParameter(query, "namespace"),
+      subresource: optionalParameter(query, "subresource"),
       type,
     });
   },
   "POST objects/scale"(query) {
     const replicas = integerParameter(query, "replicas");
     if (replicas === undefined) throw badRequest("parameter replicas is required");
-    return calls.scale(requiredParameter(query, "object"), replicas, { namespace: optional(query, "namespace") });
+    return calls.scale(requiredParameter(query, "object"), replicas, {
+      namespace: optionalParameter(query, "namespace"),
+    });
   },
   async "POST port-forward"(query) {
     if (!mayOpenPorts) throw badRequest("this cluster opens no ports on its machine: use kubectl port-forward");
     const object = requiredParameter(query, "object");
     const port = requiredParameter(query, "port");
-    return { port: await calls.portForward(object, port, { namespace: optional(query, "namespace") }) };
+    return { port: await calls.portForward(object, port, { namespace: optionalParameter(query, "namespace") }) };
   },
   "POST logs": async (query) => ({
     text: await calls.logs(requiredParameter(query, "object"), {
-      namespace: optional(query, "namespace"),
-      container: optional(query, "container"),
+      namespace: optionalParameter(query, "namespace"),
+      container: optionalParameter(query, "container"),
       tail: integerParameter(query, "tail"),
       previous: booleanParameter(query, "previous"),
     }),
   }),
   "POST exec": (query, body) =>
     calls.exec(requiredParameter(query, "object"), query.getAll("command"), {
-      namespace: optional(query, "namespace"),
-      container: optional(query, "container"),
+      namespace: optionalParameter(query, "namespace"),
+      container: optionalParameter(query, "container"),
       stdin: body.length > 0 ? body : undefined,
     }),
   "POST diagnose": async (_, body) => ({ text: await calls.diagnose({ failure: body.toString() }) }),

@@ -5,12 +5,12 @@ import { durationParameter } from "./parameters.js";
 
 export const userRoutes = (createUser: (options: UserOptions) => UserCredential): ControlRoutes => ({
   "POST users": (query) => {
-    const lifetime = durationParameter(query, "for");
-    if (lifetime === 0) throw badRequest("a certificate's lifetime must be greater than zero");
+    const lifetimeMs = durationParameter(query, "for");
+    if (lifetimeMs === 0) throw badRequest("a certificate's lifetime must be greater than zero");
     return createUser({
       name: requiredParameter(query, "name"),
       groups: query.getAll("group"),
-      seconds: lifetime === undefined ? undefined : lifetime / 1000,
+      seconds: lifetimeMs === undefined ? undefined : lifetimeMs / 1000,
     });
   },
 });

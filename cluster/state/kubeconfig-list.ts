@@ -42,14 +42,14 @@ export async function refreshKubeconfigs(
     if (except.includes(file)) continue;
     try {
       const ownKubeconfig = readRegularFile(path.join(folder, "kubeconfig"));
-      const previous = /^ +server: "?([^\s"]+)/m.exec(ownKubeconfig)?.[1];
+      const previousUrl = /^ +server: "?([^\s"]+)/m.exec(ownKubeconfig)?.[1];
       const text = readRegularFile(file);
       // Skip a file that does not mention mockube or already has the right URL. This check usually avoids loading the
       // YAML library.
-      const isUpToDate = previous === connection.server && text.includes(previous);
+      const isUpToDate = previousUrl === connection.server && text.includes(previousUrl);
       if (!text.includes("mockube") || isUpToDate) continue;
       const { refreshServer } = await import("../../client/kubeconfig/refresh.js");
-      await modifyKubeconfig(file, (latest) => refreshServer(latest, connection, folder, previous));
+      await modifyKubeconfig(file, (latest) => refreshServer(latest, connection, folder, previousUrl));
     } catch (error) {
       onNotice(`the cluster's address in ${file} was not updated: ${(error as Error).message}`);
     }

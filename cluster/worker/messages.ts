@@ -68,7 +68,8 @@ interface ThreadError {
   readonly more?: Readonly<Record<string, unknown>>;
 }
 
-const isPlain = (value: unknown): boolean => value === null || ["string", "number", "boolean"].includes(typeof value);
+const isPrimitive = (value: unknown): boolean =>
+  value === null || ["string", "number", "boolean"].includes(typeof value);
 
 export function serializeError(error: unknown): ThreadError {
   if (error instanceof ApiError)
@@ -77,7 +78,7 @@ export function serializeError(error: unknown): ThreadError {
   return {
     name: error.name,
     message: error.message,
-    more: Object.fromEntries(Object.entries(error).filter(([, value]) => isPlain(value))),
+    more: Object.fromEntries(Object.entries(error).filter(([, value]) => isPrimitive(value))),
   };
 }
 
@@ -88,7 +89,7 @@ export function deserializeError({ name, message, status, headers, more }: Threa
   const ErrorClass = ERRORS[name] ?? Error;
   const error = status ? new ApiError(status, headers) : Object.assign(new ErrorClass(message), more);
   if (error.name !== name) error.name = name;
-  const lines = caller.stack?.split("\n").filter((line) => /^ +at /.test(line)) ?? [];
-  error.stack = [`${name}: ${message}`, ...lines].join("\n");
+  const callerFrames = caller.stack?.split("\n").filter((line) => /^ +at /.test(line)) ?? [];
+  error.stack = [`${name}: ${message}`, ...callerFrames].join("\n");
   return error;
 }

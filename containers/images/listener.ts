@@ -36,7 +36,7 @@ export async function listenWhile<T>(
   return work().finally(close);
 }
 
-interface SoleListener<T> {
+interface PortListenerHandlers<T> {
   accept(connection: Duplex): void;
   /** Called if the port is already in use in the pod. */
   onPortInUse(): Promise<T>;
@@ -46,7 +46,7 @@ interface SoleListener<T> {
 export async function listenOrReport<T>(
   process: Process,
   port: number,
-  { accept, onPortInUse }: SoleListener<T>,
+  { accept, onPortInUse }: PortListenerHandlers<T>,
   work: () => Promise<T>,
 ): Promise<T> {
   let close: () => void;

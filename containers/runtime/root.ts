@@ -18,11 +18,11 @@ import { createNvidiaSmi } from "../shell/system/nvidia.js";
 const WRITABLE_LAYER_BYTES = 256 * 1024 * 1024;
 /** The capacity of the termination log, which is more than the kubelet reads. */
 const TERMINATION_LOG_BYTES = 64 * 1024;
-const ROOT = { uid: 0, gid: 0, groups: [] };
+const ROOT_USER = { uid: 0, gid: 0, groups: [] };
 
 /** The type of the file at a path in the image, ignoring mounts. */
 export const kindAt = (layer: FolderEntry, path: string): ReturnType<ProcessFiles["kind"]> =>
-  new FileTreeView(new FileTree(memoryVolume({ layer, size: 0, now: () => 0 })), ROOT).kind(path);
+  new FileTreeView(new FileTree(memoryVolume({ layer, size: 0, now: () => 0 })), ROOT_USER).kind(path);
 
 /** Creates a volume that holds only the file for the container's termination message. */
 function terminationLogVolume(now: () => number): ContainerVolume {
@@ -91,5 +91,8 @@ export function createRootFileSystem(
 
   const mounts = createMounts(config.mounts, { root, disks, now, system, layerOf });
   const tree: FileTree = new FileTree(root, mounts, config.isRootReadOnly);
-  return { root: new FileTreeView(tree, ROOT), writableRoot: new FileTreeView(new FileTree(root, mounts), ROOT) };
+  return {
+    root: new FileTreeView(tree, ROOT_USER),
+    writableRoot: new FileTreeView(new FileTree(root, mounts), ROOT_USER),
+  };
 }

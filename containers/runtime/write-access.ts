@@ -6,14 +6,14 @@ import { FileTreeView } from "../files/view.js";
 import type { Image } from "../images/image.js";
 import { resolveAccount } from "./account.js";
 
-const ROOT = { uid: 0, gid: 0, groups: [] };
+const ROOT_USER = { uid: 0, gid: 0, groups: [] };
 
 function checkWriteAccess(
   { layer, uid: imageUid = 0, writes = [] }: Image,
   { uid, isRootReadOnly, open: writableMounts }: WriteRestriction,
 ): boolean {
   const tree = new FileTree(memoryVolume({ layer, size: 0, now: () => 0 }));
-  const filesAsRoot = new FileTreeView(tree, ROOT);
+  const filesAsRoot = new FileTreeView(tree, ROOT_USER);
   const { user } = resolveAccount(uid === undefined ? {} : { uid }, imageUid, filesAsRoot);
   const filesAsUser = new FileTreeView(tree, user);
 

@@ -79,6 +79,6 @@ export function withTokenData(
  */
 export function withoutSecret(account: ServiceAccount, name: string | undefined): ServiceAccount | undefined {
   const secrets = account.secrets ?? [];
-  const left = secrets.filter((secret) => secret.name !== name);
-  return left.length < secrets.length ? { ...account, secrets: left } : undefined;
+  const remaining = secrets.filter((secret) => secret.name !== name);
+  return remaining.length < secrets.length ? { ...account, secrets: remaining } : undefined;
 }

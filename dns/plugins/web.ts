@@ -46,7 +46,7 @@ interface PluginWebServer {
  * The running HTTP servers, by cluster and address. Plugins that use the same address share a server, even across
  * server blocks.
  */
-const listening = new WeakMap<object, Map<string, PluginWebServer>>();
+const serversByOwner = new WeakMap<object, Map<string, PluginWebServer>>();
 
 function servePage({ pages }: PluginWebServer, url: string, response: ServerResponse): void {
   const pathWithoutQuery = url.replace(/\?.*/s, "");
@@ -55,7 +55,7 @@ function servePage({ pages }: PluginWebServer, url: string, response: ServerResp
   response.writeHead(code, { "content-type": page?.type ?? "text/plain; charset=utf-8" }).end(text);
 }
 
-async function open(host: string, port: number): Promise<PluginWebServer> {
+async function startWebServer(host: string, port: number): Promise<PluginWebServer> {
   const pages: PluginPage[] = [];
   const server = createServer({ requestTimeout: TIMEOUT_MS, keepAliveTimeout: TIMEOUT_MS });
   const shared = { server, pages };
@@ -76,14 +76,14 @@ export function pagePlugin(name: string, owner: object, { host, port }: WebAddre
     serve: (request, next) => next(request),
     exclusive: true,
     async start() {
-      const servers = listening.get(owner) ?? new Map<string, PluginWebServer>();
-      listening.set(owner, servers);
-      const shared = servers.get(key) ?? (await open(host, port));
+      const servers = serversByOwner.get(owner) ?? new Map<string, PluginWebServer>();
+      serversByOwner.set(owner, servers);
+      const shared = servers.get(key) ?? (await startWebServer(host, port));
       servers.set(key, shared);
       shared.pages.push(page);
     },
     async stop() {
-      const servers = listening.get(owner);
+      const servers = serversByOwner.get(owner);
       const shared = servers?.get(key);
       const index = shared?.pages.indexOf(page) ?? -1;
       if (!shared || index < 0) return;

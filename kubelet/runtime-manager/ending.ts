@@ -11,7 +11,7 @@ import { containersToSignal, endPod, gracePeriodMs, stoppedAt } from "./stopping
  * Whether the pod must now be ended, because its main containers have finished or an init container has failed for
  * good. Sidecars may still be running.
  */
-const isDone = (view: PodView): boolean => !view.runtime.terminated && (hasFinished(view) || hasInitFailed(view));
+const shouldEndPod = (view: PodView): boolean => !view.runtime.terminated && (hasFinished(view) || hasInitFailed(view));
 
 /** Ends the pod and stops its remaining containers. Sidecars stop in the reverse order of their start. */
 function finish(view: PodView): PodEvent[] {
@@ -23,7 +23,7 @@ function finish(view: PodView): PodEvent[] {
 export const ENDING: readonly PodStage[] = [
   {
     name: "sidecars told to stop",
-    match: (view) => isDone(view) && containersToSignal(view).length > 0,
+    match: (view) => shouldEndPod(view) && containersToSignal(view).length > 0,
     duration: () => NO_DELAY,
     apply: (view) => {
       const sidecars = containersToSignal(view);
@@ -34,7 +34,7 @@ export const ENDING: readonly PodStage[] = [
   },
   {
     name: "over",
-    match: isDone,
+    match: shouldEndPod,
     duration: () => NO_DELAY,
     notBefore: (view) =>
       Math.max(0, ...allContainers(view.runtime).map((container) => stoppedAt(view, container) ?? 0)),

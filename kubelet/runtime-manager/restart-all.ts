@@ -41,10 +41,10 @@ export const RESTART_ALL: PodStage = {
   match: ({ runtime }) => needsPodRestart(runtime),
   duration: () => ({ brisk: 1000, real: 2500 }),
   notBefore: ({ runtime }) => {
-    const ends = runtime.containers
+    const exitTimes = runtime.containers
       .filter(restartsAll)
       .map(({ state }) => (state.kind === "terminated" ? Date.parse(state.finishedAt ?? "") : 0));
-    return Math.min(...ends) + PLEG_PERIOD_MS;
+    return Math.min(...exitTimes) + PLEG_PERIOD_MS;
   },
   apply({ runtime, now }): PodEvent[] {
     // A container that has never started keeps waiting, and needs no reset.

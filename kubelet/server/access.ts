@@ -30,9 +30,11 @@ interface RequiredAccess {
   readonly subresources: readonly string[];
 }
 
-export const requiredAccess = (method: string, root: string): RequiredAccess => ({
+export const requiredAccess = (method: string, firstPathSegment: string): RequiredAccess => ({
   verb: VERBS[method] ?? "",
-  subresources: Object.hasOwn(SUBRESOURCES, root) ? (SUBRESOURCES[root] as readonly string[]) : ["proxy"],
+  subresources: Object.hasOwn(SUBRESOURCES, firstPathSegment)
+    ? (SUBRESOURCES[firstPathSegment] as readonly string[])
+    : ["proxy"],
 });
 
 /** Formats the body of the kubelet's 403 response. Source: InstallAuthFilter. */

@@ -115,9 +115,9 @@ class RetryingWebhookRequest {
     for (let retries = 0; ; retries++) {
       const response = await this.followRedirects(serviceAddress);
       const retryAfter = response.headers["retry-after"] ?? "";
-      const isBusy = (response.code === 429 || response.code >= 500) && /^\d+$/.test(retryAfter);
-      if (!isBusy || retries === MAX_RETRIES) return bodyOrThrow(response);
-      await this.pause(Number(retryAfter) * 1000);
+      const asksForRetry = (response.code === 429 || response.code >= 500) && /^\d+$/.test(retryAfter);
+      if (!asksForRetry || retries === MAX_RETRIES) return bodyOrThrow(response);
+      await this.sleepWithinDeadline(Number(retryAfter) * 1000);
     }
   }
 
@@ -179,7 +179,7 @@ class RetryingWebhookRequest {
     return isForwarded(proxy, target) ? { peer, path: formatUrl(location), headers: proxyHeaders(proxy) } : { peer };
   }
 
-  private async pause(ms: number): Promise<void> {
+  private async sleepWithinDeadline(ms: number): Promise<void> {
     const remainingMs = this.deadline.at - performance.now();
     await new Promise((resolve) => setTimeout(resolve, Math.min(ms, remainingMs)).unref());
     if (performance.now() >= this.deadline.at) throw new Error("context deadline exceeded");

@@ -20,9 +20,9 @@ export interface ConnectionPeer {
   connect?(): Promise<Duplex>;
 }
 
-const DIAL_MS = 30_000;
-const HANDSHAKE_MS = 10_000;
-const IDLE_MS = 90_000;
+const DIAL_TIMEOUT_MS = 30_000;
+const HANDSHAKE_TIMEOUT_MS = 10_000;
+const IDLE_TIMEOUT_MS = 90_000;
 const MAX_IDLE_SOCKETS = 25;
 
 const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer =>
@@ -31,7 +31,7 @@ const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer =>
 /** An HTTP agent that connects to the `peer` in the request options. Its connection errors are worded as in Go. */
 export class WebhookAgent extends Agent {
   constructor() {
-    super({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE_SOCKETS });
+    super({ keepAlive: true, timeout: IDLE_TIMEOUT_MS, maxFreeSockets: MAX_IDLE_SOCKETS });
   }
 
   /** Returns the key of the connection pool. Only requests with the same key share connections. */
@@ -81,7 +81,7 @@ export async function dial(
     const onError = (error: Error): void => fail(goError(error, host, socketAddresses));
 
     // This timer first limits the time to connect. `onConnected` replaces it with a timer for the TLS handshake.
-    let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_MS);
+    let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_TIMEOUT_MS);
     const useTls = name !== undefined && trust !== undefined;
     const to = customSocket ? { socket: customSocket } : { host, port };
     const socket = useTls
@@ -90,7 +90,7 @@ export async function dial(
     const onConnected = (): void => {
       socketAddresses = formatSocketAddresses(socket);
       clearTimeout(timer);
-      if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
+      if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_TIMEOUT_MS);
       else onReady();
     };
 

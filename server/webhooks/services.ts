@@ -14,7 +14,7 @@ import { SimulatedServiceError } from "./errors.js";
 import { goError } from "./go-errors.js";
 import { isLoopbackAddress, type ProgramAddress, parseProgramAddress, SERVED_AT } from "./programs.js";
 
-const SERVICE_NAME = "kubernetes.io/service-name";
+const SERVICE_NAME_LABEL = "kubernetes.io/service-name";
 
 /** How to reach services. */
 export interface ServiceRouting {
@@ -144,7 +144,7 @@ function hasReadyEndpoint(store: StoreView, namespace: string, name: string): bo
     .entries.map((entry) => decodeEntry(entry, endpointSlice));
   return slices.some(
     ({ metadata, endpoints }) =>
-      metadata.labels?.[SERVICE_NAME] === name &&
+      metadata.labels?.[SERVICE_NAME_LABEL] === name &&
       (endpoints as Endpoint[] | null)?.some(({ conditions }) => conditions?.ready ?? true),
   );
 }

@@ -29,7 +29,7 @@ export async function watchPods(
   let isOpen = true;
   let close = (): void => {};
 
-  const currentVersion = async (): Promise<string | undefined> => {
+  const fetchCurrentVersion = async (): Promise<string | undefined> => {
     const { code, body } = await api.ask("GET", `${PODS}?limit=1`);
     return code === 200 ? body.metadata.resourceVersion : undefined;
   };
@@ -58,13 +58,14 @@ export async function watchPods(
     // Reconnect in a loop, because servers time out watches and may restart.
     while (isOpen) {
       // After an error, the version is unknown. Fetch the current one before watching again.
-      const nextVersion: Promise<string | undefined> = version === undefined ? currentVersion() : watchFrom(version);
+      const nextVersion: Promise<string | undefined> =
+        version === undefined ? fetchCurrentVersion() : watchFrom(version);
       version = await nextVersion.catch(() => undefined);
       if (version === undefined && isOpen) await sleep(RETRY_MS, undefined, { ref: false });
     }
   };
 
-  const initialVersion = await currentVersion();
+  const initialVersion = await fetchCurrentVersion();
   if (initialVersion === undefined) return undefined;
   void watch(initialVersion);
   return {

@@ -79,7 +79,7 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
   }
 
   /** Creates a method that requests a socket from the helper process. */
-  const request =
+  const createRequestMethod =
     <T>(what: "listen" | "bind" | "connect") =>
     (port: number, address = "127.0.0.1"): Promise<T> => {
       clearTimeout(idleTimer);
@@ -95,5 +95,10 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
         });
       });
     };
-  return { listen: request("listen"), bind: request("bind"), connect: request("connect"), close };
+  return {
+    listen: createRequestMethod("listen"),
+    bind: createRequestMethod("bind"),
+    connect: createRequestMethod("connect"),
+    close,
+  };
 }

@@ -43,12 +43,12 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
 
   const unsubscribers = WATCHED_RESOURCES.map(({ resource, summarize }) => {
     const onObject = (object: Parameters<typeof summarize>[0]): void => {
-      const now = summarize(object);
-      const key = summaryKey(now);
-      const text = JSON.stringify(now);
+      const summary = summarize(object);
+      const key = summaryKey(summary);
+      const text = JSON.stringify(summary);
       if (summaryJsonByKey.get(key) === text) return;
       summaryJsonByKey.set(key, text);
-      record({ at: Date.now(), key, now });
+      record({ at: Date.now(), key, now: summary });
     };
     return informers.informer(resource).handle({
       add: onObject,

@@ -32,13 +32,13 @@ interface ClusterSite extends PageSite {
  * Creates the web UI's routes for a cluster. `GET film` streams the cluster's history of changes. Recording starts at
  * the first request to that route.
  */
-export function createClusterSite(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
+export function createClusterSite(cluster: Cluster, extraRoutes: ControlRoutes = {}): ClusterSite {
   let stream: HistoryStream | undefined;
   return {
     cluster,
     routes: {
       "GET lab": (): NoCourse => ({}),
-      ...more,
+      ...extraRoutes,
       "GET film": () => {
         stream ??= recordHistory(cluster);
         return stream.lines();

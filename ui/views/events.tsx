@@ -40,7 +40,7 @@ export function filterEvents(events: readonly EventSummary[], { query, problemsO
   );
 }
 
-function Line({ last, about, warning, reason, message, count }: EventSummary) {
+function EventRow({ last, about, warning, reason, message, count }: EventSummary) {
   const { name } = parseSummaryKey(about);
   return (
     <li class={warning ? "warning" : undefined}>
@@ -59,7 +59,7 @@ function Line({ last, about, warning, reason, message, count }: EventSummary) {
 export const EventList = ({ events }: { readonly events: readonly EventSummary[] }) => (
   <List as="ol" class="list events">
     {events.map((event) => (
-      <Line key={`${event.namespace}/${event.name}`} {...event} />
+      <EventRow key={`${event.namespace}/${event.name}`} {...event} />
     ))}
   </List>
 );

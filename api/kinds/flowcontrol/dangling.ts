@@ -7,12 +7,12 @@ import type { FlowSchema, FlowSchemaCondition } from "../schema/api/flowcontrol.
 import { formatTime } from "../time.js";
 
 /** Returns a FlowSchema's desired Dangling condition, reusing the current condition if it is unchanged. */
-export function danglingCondition(schema: FlowSchema, exists: boolean, now: number): FlowSchemaCondition {
+export function danglingCondition(schema: FlowSchema, priorityLevelExists: boolean, now: number): FlowSchemaCondition {
   const name = schema.spec?.priorityLevelConfiguration?.name ?? "";
   const current = schema.status?.conditions?.find((condition) => condition.type === "Dangling");
-  const status = exists ? "False" : "True";
-  const reason = exists ? "Found" : "NotFound";
-  const description = exists ? "and it exists" : "but there is no such object";
+  const status = priorityLevelExists ? "False" : "True";
+  const reason = priorityLevelExists ? "Found" : "NotFound";
+  const description = priorityLevelExists ? "and it exists" : "but there is no such object";
   const message = `This FlowSchema references the PriorityLevelConfiguration object named ${quote(name)} ${description}`;
   if (current?.status === status && current.reason === reason && current.message === message) return current;
   return { type: "Dangling", status, lastTransitionTime: formatTime(now), reason, message };

@@ -32,7 +32,7 @@ export async function applyConfigFile(
   const audit = options.audit ? undefined : await openAuditLog({ ...FLAG_DEFAULTS, ...flags }, warn);
   if (audit) shutdown.add(audit.close);
 
-  const merged = MERGED_OPTIONS.filter((key) => isObject(options[key])).map((key) => [
+  const mergedEntries = MERGED_OPTIONS.filter((key) => isObject(options[key])).map((key) => [
     key,
     { ...fileOptions[key], ...withoutUndefined(options[key]) },
   ]);
@@ -46,7 +46,7 @@ export async function applyConfigFile(
     // The file's snapshot only initializes a new cluster.
     fromSnapshot: hasCluster(options.state ?? fileOptions.state) ? undefined : fileOptions.fromSnapshot,
     ...withoutUndefined(options),
-    ...Object.fromEntries(merged),
+    ...Object.fromEntries(mergedEntries),
   };
 }
 

@@ -22,8 +22,8 @@ interface HttpdDirective {
   readonly virtualHostPort: number | undefined;
 }
 
-const ROOT = "/usr/local/apache2";
-const FILE = `${ROOT}/conf/httpd.conf`;
+const SERVER_ROOT = "/usr/local/apache2";
+const CONFIG_FILE = `${SERVER_ROOT}/conf/httpd.conf`;
 const DEFAULT_PORT = 80;
 
 /** Returns the port of an address such as `8080` or `*:443`. */
@@ -42,21 +42,21 @@ function parseDirectives(text: string): readonly HttpdDirective[] {
   });
 }
 
-const absolute = (path: string): string => (path.startsWith("/") ? path : `${ROOT}/${path}`);
+const toAbsolutePath = (path: string): string => (path.startsWith("/") ? path : `${SERVER_ROOT}/${path}`);
 
 /** Reads the certificate or key file that a directive names. Source: mod_ssl ssl_cmd_check_file. */
 function readTlsFile(files: ProcessFiles, { line, value }: HttpdDirective, name: string): Uint8Array {
-  const path = absolute(value);
+  const path = toAbsolutePath(value);
   const text = files.kind(path) === "file" ? files.read(path) : new Uint8Array();
   if (text.length === 0)
     throw new HttpdConfigError(
-      `AH00526: Syntax error on line ${line} of ${FILE}:\n${name}: file '${path}' does not exist or is empty\n`,
+      `AH00526: Syntax error on line ${line} of ${CONFIG_FILE}:\n${name}: file '${path}' does not exist or is empty\n`,
     );
   return text;
 }
 
 const readDirectives = (files: ProcessFiles): readonly HttpdDirective[] =>
-  parseDirectives(files.kind(FILE) === "file" ? Buffer.from(files.read(FILE)).toString() : "");
+  parseDirectives(files.kind(CONFIG_FILE) === "file" ? Buffer.from(files.read(CONFIG_FILE)).toString() : "");
 
 /**
  * Matches the directives that need no warning: sections, implemented directives, and those that do not affect
@@ -80,7 +80,7 @@ function readListener(files: ProcessFiles, directives: readonly HttpdDirective[]
   const find = (name: string): HttpdDirective | undefined =>
     directives.find((directive) => directive.name === name && directive.virtualHostPort === port) ??
     directives.find((directive) => directive.name === name && directive.virtualHostPort === undefined);
-  const root = absolute(find("documentroot")?.value ?? "htdocs");
+  const root = toAbsolutePath(find("documentroot")?.value ?? "htdocs");
   const cert = find("sslcertificatefile");
   if (find("sslengine")?.value.toLowerCase() !== "on" || !cert) return { port, root };
 

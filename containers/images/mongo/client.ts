@@ -40,5 +40,5 @@ export class MongoClient {
 /**
  * Returns MongoDB's wording for a failed connection. Any error other than Unreachable counts as a failed DNS lookup.
  */
-export const reasonOf = (error: Error): string =>
+export const describeConnectionError = (error: Error): string =>
   error instanceof Unreachable ? error.message : "Host not found (authoritative)";

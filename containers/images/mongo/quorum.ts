@@ -1,7 +1,7 @@
 /** The quorum check before a new configuration takes effect. Source: check_quorum_for_config_change.cpp. */
 import type { Process } from "../../program.js";
 import { NameError, Unreachable } from "../../shell/system/connection.js";
-import { MongoClient, reasonOf } from "./client.js";
+import { describeConnectionError, MongoClient } from "./client.js";
 import { type MongoSetConfig, splitHost } from "./config.js";
 import { MongoError } from "./errors.js";
 
@@ -26,7 +26,7 @@ async function probeMember(process: Process, host: string, set: string): Promise
     }
   } catch (error) {
     if (!(error instanceof NameError || error instanceof Unreachable)) throw error;
-    return { host, problem: `Error connecting to ${host} :: caused by :: ${reasonOf(error)}` };
+    return { host, problem: `Error connecting to ${host} :: caused by :: ${describeConnectionError(error)}` };
   }
 }
 

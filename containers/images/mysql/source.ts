@@ -86,10 +86,10 @@ export async function sendBinlog(
   if (batch.entries.length > 0 || batch.error) return;
 
   const { stream } = channel.connection;
-  const onClose = (done: () => void) => {
+  const subscribeToClose = (done: () => void) => {
     stream.once("close", done);
     return () => void stream.off("close", done);
   };
-  while (binlog.end() === position && !stream.destroyed) await store.waitForChange(session.process, onClose);
+  while (binlog.end() === position && !stream.destroyed) await store.waitForChange(session.process, subscribeToClose);
   stream.end();
 }

@@ -24,7 +24,7 @@ const TEMP_FOLDERS_BY_DIRECTIVE = {
   uwsgi_temp_path: "uwsgi_temp",
   scgi_temp_path: "scgi_temp",
 };
-const CACHE = "/var/cache/nginx";
+const CACHE_FOLDER = "/var/cache/nginx";
 const ERRNO: Readonly<Record<string, number>> = { ENOENT: 2, EIO: 5, EACCES: 13, ENOTDIR: 20, EROFS: 30 };
 
 /** Runs `work`, and converts a SystemError to a NginxConfigError that names the system call and the path. */
@@ -41,7 +41,7 @@ function withSyscallError(call: string, path: string, work: () => void): void {
 export function makeTemporaryFolders({ files }: Process, config: readonly NginxDirective[]): void {
   const http = config.flatMap(({ name, block = [] }) => (name === "http" ? block : []));
   for (const [directive, folder] of Object.entries(TEMP_FOLDERS_BY_DIRECTIVE)) {
-    const path = http.find(({ name }) => name === directive)?.args[0] ?? `${CACHE}/${folder}`;
+    const path = http.find(({ name }) => name === directive)?.args[0] ?? `${CACHE_FOLDER}/${folder}`;
     if (files.kind(path) === undefined) withSyscallError("mkdir", path, () => files.makeFolder(path, 0o700));
   }
 }
@@ -61,15 +61,15 @@ export class AddressesTaken extends Error {
   }
 }
 
-const TRIES = 5;
-const PAUSE_MS = 500;
+const BIND_ATTEMPTS = 5;
+const BIND_RETRY_MS = 500;
 
 /**
  * Calls `open` to bind the ports, and retries for a while if they are in use. Returns the result of `open`: a function
  * that closes the ports. Throws NginxConfigError. Source: ngx_connection.c ngx_open_listening_sockets.
  */
 export async function openPorts(process: Process, open: () => () => void, isAlpine: boolean): Promise<() => void> {
-  for (let attempt = 0; attempt < TRIES; attempt++) {
+  for (let attempt = 0; attempt < BIND_ATTEMPTS; attempt++) {
     try {
       return open();
     } catch (error) {
@@ -78,7 +78,7 @@ export async function openPorts(process: Process, open: () => () => void, isAlpi
       for (const address of error.addresses)
         await logStartupError(process, `bind() to ${address} failed (98: ${reason})`);
       await notice(process, "try again to bind() after 500ms");
-      await process.sleep(PAUSE_MS);
+      await process.sleep(BIND_RETRY_MS);
     }
   }
   throw new NginxConfigError("still could not bind()");

@@ -19,15 +19,15 @@ export const ln: Program = async (process) => {
   const isLink = lstatIfExists(files, destination)?.kind === "link";
   const treatsDestinationAsFile = options.has("T") || (options.has("n") && isLink);
   const intoFolder = files.kind(destination) === "directory" && !treatsDestinationAsFile;
-  const isSoft = options.has("s");
-  const pathOf = (target: string): string => (intoFolder ? join(destination, baseName(target)) : destination);
+  const isSymbolic = options.has("s");
+  const linkPathFor = (target: string): string => (intoFolder ? join(destination, baseName(target)) : destination);
 
   const createLink = async (target: string): Promise<void> => {
-    const path = pathOf(target);
+    const path = linkPathFor(target);
     // Throws if the target of a hard link is missing, before -f removes anything.
-    if (!isSoft) files.lstat(target);
+    if (!isSymbolic) files.lstat(target);
     if (options.has("f") && lstatIfExists(files, path)) files.remove(path);
-    if (isSoft) {
+    if (isSymbolic) {
       const linkText = options.has("r")
         ? relativePath(files.real(parentOf(path)), realPath(files, target, "any"))
         : target;
@@ -39,11 +39,11 @@ export const ln: Program = async (process) => {
   };
 
   const formatError = (target: string, text: string): string => {
-    const isMissing = !isSoft && !lstatIfExists(files, target);
-    if (!isGnu(files)) return `${isMissing ? target : pathOf(target)}: ${text}`;
+    const isMissing = !isSymbolic && !lstatIfExists(files, target);
+    if (!isGnu(files)) return `${isMissing ? target : linkPathFor(target)}: ${text}`;
     if (isMissing) return `failed to access '${target}': ${text}`;
-    if (!isSoft && files.kind(target) === "directory") return `${target}: hard link not allowed for directory`;
-    return `failed to create ${isSoft ? "symbolic" : "hard"} link '${pathOf(target)}': ${text}`;
+    if (!isSymbolic && files.kind(target) === "directory") return `${target}: hard link not allowed for directory`;
+    return `failed to create ${isSymbolic ? "symbolic" : "hard"} link '${linkPathFor(target)}': ${text}`;
   };
 
   return forEachOperand(process, targets, createLink, formatError);

@@ -26,9 +26,10 @@ export const mkdir: Program = async (process) => {
   const options = readOptions(process.args, "p,parents m,mode: v,verbose");
   if (options.rest.length === 0) throw new UsageError("missing operand");
   const { files } = process;
-  const text = options.value("m");
-  const mode = text === undefined ? undefined : applyModeSpec(text, 0o777, { isFolder: true, umask: files.umask });
-  if (text !== undefined && mode === undefined) throw new UsageError(`invalid mode '${text}'`);
+  const modeSpec = options.value("m");
+  const mode =
+    modeSpec === undefined ? undefined : applyModeSpec(modeSpec, 0o777, { isFolder: true, umask: files.umask });
+  if (modeSpec !== undefined && mode === undefined) throw new UsageError(`invalid mode '${modeSpec}'`);
   return forEachOperand(
     process,
     options.rest,

@@ -7,9 +7,9 @@ import { isGnu } from "../users.js";
 export const mkfifo: Program = async (process) => {
   const options = readOptions(process.args, "m,mode:");
   if (options.rest.length === 0) throw new UsageError("missing operand");
-  const text = options.value("m");
-  const mode = text === undefined ? undefined : applyModeSpec(text, 0o666);
-  if (text !== undefined && mode === undefined) throw new UsageError(`invalid mode '${text}'`);
+  const modeSpec = options.value("m");
+  const mode = modeSpec === undefined ? undefined : applyModeSpec(modeSpec, 0o666);
+  if (modeSpec !== undefined && mode === undefined) throw new UsageError(`invalid mode '${modeSpec}'`);
   const { files } = process;
   return forEachOperand(
     process,

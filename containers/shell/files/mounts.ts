@@ -26,13 +26,13 @@ const formatMounts = (process: Process, type: string | undefined): string =>
     .join("");
 
 /** Busybox's exit code when mount(2) fails. */
-const FAILED = 255;
+const EXIT_MOUNT_FAILED = 255;
 
 export const mount: Program = async (process) => {
   const options = readOptions(process.args, "art:o:B,bind");
   const [device, path] = options.rest;
   const type = options.value("t");
-  const settings = options.value("o") ?? "";
+  const mountOptions = options.value("o") ?? "";
   if (device === undefined) {
     await process.stdout.write(formatMounts(process, type));
     return 0;
@@ -40,21 +40,21 @@ export const mount: Program = async (process) => {
   if (!hasCapability(process, "SYS_ADMIN")) throw new CommandError("permission denied (are you root?)");
   if (path === undefined) throw new CommandError(`can't find ${device} in /etc/fstab`);
 
-  const isBindMount = options.has("B") || settings.split(",").some((word) => word === "bind" || word === "rbind");
+  const isBindMount = options.has("B") || mountOptions.split(",").some((word) => word === "bind" || word === "rbind");
   try {
     if (!isBindMount && type !== "tmpfs") throw new SystemError("ENODEV", notSimulatedMessage("this file system"));
-    if (options.has("r") || settings.split(",").includes("ro")) await warnOfIgnored(process, ["ro"]);
+    if (options.has("r") || mountOptions.split(",").includes("ro")) await warnOfIgnored(process, ["ro"]);
     process.files.mount(
       path,
       isBindMount
         ? { from: device }
-        : memoryVolume({ size: parseTmpfsSize(settings), device, now: () => process.now() }),
+        : memoryVolume({ size: parseTmpfsSize(mountOptions), device, now: () => process.now() }),
     );
     return 0;
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     await printError(process, `mounting ${device} on ${path} failed: ${error.message}`);
-    return FAILED;
+    return EXIT_MOUNT_FAILED;
   }
 };
 

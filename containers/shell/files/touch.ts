@@ -5,7 +5,7 @@ import { readOptions, UsageError } from "../options.js";
 import { parseDate } from "../parse-date.js";
 
 /** Moves the year of `touch -t [[CC]YY]MMDDhhmm[.ss]` after the minutes, which gives the format that `date` accepts. */
-const yearLast = (text: string): string => text.replace(/^((?:\d\d)?\d\d)(\d{8})(\.\d\d)?$/, "$2$1$3");
+const yearLast = (dateText: string): string => dateText.replace(/^((?:\d\d)?\d\d)(\d{8})(\.\d\d)?$/, "$2$1$3");
 
 export const touch: Program = async (process) => {
   const options = readOptions(process.args, "c,no-create h,no-dereference d,date: r,reference: amt:");
@@ -13,11 +13,11 @@ export const touch: Program = async (process) => {
   if (options.rest.length === 0) throw new UsageError("missing file operand");
 
   const [date, stamp, reference] = ["d", "t", "r"].map(options.value);
-  const text = date ?? (stamp === undefined ? undefined : yearLast(stamp));
+  const dateText = date ?? (stamp === undefined ? undefined : yearLast(stamp));
   let time: number | undefined;
   if (reference !== undefined) time = files.stat(reference).modified;
-  else if (text === undefined) time = process.now();
-  else time = parseDate(text, process.now(), parseTimeZone(process.env.get("TZ")));
+  else if (dateText === undefined) time = process.now();
+  else time = parseDate(dateText, process.now(), parseTimeZone(process.env.get("TZ")));
   if (time === undefined) throw new UsageError(`invalid date '${date ?? stamp}'`);
 
   return forEachOperand(process, options.rest, (path) => {

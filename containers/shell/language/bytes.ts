@@ -4,8 +4,8 @@
  */
 
 const SURROGATE_BASE = 0xdc00;
-const strict = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-const loose = new TextDecoder("utf-8", { ignoreBOM: true });
+const strictDecoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+const lenientDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /** Returns the length of the UTF-8 sequence that starts with this byte, or 0 if no sequence can. */
 function sequenceLength(leadByte: number): number {
@@ -20,7 +20,7 @@ function sequenceLength(leadByte: number): number {
 function lengthAt(bytes: Uint8Array, offset: number): number {
   const length = sequenceLength(bytes[offset]);
   if (length < 2) return length;
-  return loose.decode(bytes.subarray(offset, offset + length)).includes("\ufffd") ? 0 : length;
+  return lenientDecoder.decode(bytes.subarray(offset, offset + length)).includes("\ufffd") ? 0 : length;
 }
 
 function decodeWithInvalidBytes(bytes: Uint8Array): string {
@@ -33,16 +33,18 @@ function decodeWithInvalidBytes(bytes: Uint8Array): string {
       offset += length;
       continue;
     }
-    text += loose.decode(bytes.subarray(validRunStart, offset)) + String.fromCharCode(SURROGATE_BASE + bytes[offset]);
+    text +=
+      lenientDecoder.decode(bytes.subarray(validRunStart, offset)) +
+      String.fromCharCode(SURROGATE_BASE + bytes[offset]);
     offset++;
     validRunStart = offset;
   }
-  return text + loose.decode(bytes.subarray(validRunStart));
+  return text + lenientDecoder.decode(bytes.subarray(validRunStart));
 }
 
 export function decode(bytes: Uint8Array): string {
   try {
-    return strict.decode(bytes);
+    return strictDecoder.decode(bytes);
   } catch {
     return decodeWithInvalidBytes(bytes);
   }

@@ -9,5 +9,5 @@ export type PerDialect<T> = T | readonly [dash: T, ash: T, bash: T];
 
 const ORDER: readonly Dialect[] = ["dash", "ash", "bash"];
 
-export const forDialect = <T extends string | number>(each: PerDialect<T>, dialect: Dialect): T =>
-  typeof each === "object" ? each[ORDER.indexOf(dialect)] : each;
+export const forDialect = <T extends string | number>(value: PerDialect<T>, dialect: Dialect): T =>
+  typeof value === "object" ? value[ORDER.indexOf(dialect)] : value;

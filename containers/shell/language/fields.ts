@@ -32,7 +32,7 @@ export class FieldSplitter implements FieldCollector {
    * a second field.
    */
   private isAfterWhitespace = false;
-  private size = 0;
+  private totalLength = 0;
 
   constructor(private readonly separators: string) {}
 
@@ -79,8 +79,8 @@ export class FieldSplitter implements FieldCollector {
 
   private append(text: string): void {
     if (text === "") return;
-    this.size += text.length;
-    if (this.size > MAX_TEXT) throw new OutOfMemory();
+    this.totalLength += text.length;
+    if (this.totalLength > MAX_TEXT) throw new OutOfMemory();
     this.text += text;
     this.hasField = true;
     this.isAfterWhitespace = false;

@@ -5,20 +5,20 @@ import { eachLine } from "./bytes.js";
 /** How many divisors are tried before yielding to the event loop. */
 const BATCH_SIZE = 1_000_000;
 
-async function factors(process: Process, number: number): Promise<readonly number[]> {
+async function primeFactors(process: Process, number: number): Promise<readonly number[]> {
   const found: number[] = [];
-  let left = number;
+  let remaining = number;
   let tries = 0;
   // Try 2, and then only odd numbers.
-  for (let divisor = 2; divisor * divisor <= left; divisor += divisor === 2 ? 1 : 2) {
-    while (left % divisor === 0) {
+  for (let divisor = 2; divisor * divisor <= remaining; divisor += divisor === 2 ? 1 : 2) {
+    while (remaining % divisor === 0) {
       found.push(divisor);
-      left /= divisor;
+      remaining /= divisor;
     }
     tries++;
     if (tries % BATCH_SIZE === 0) await process.turn();
   }
-  return left > 1 ? [...found, left] : found;
+  return remaining > 1 ? [...found, remaining] : found;
 }
 
 export const factor: Program = async (process) => {
@@ -26,7 +26,7 @@ export const factor: Program = async (process) => {
   const printFactors = async (word: string): Promise<void> => {
     const number = /^\+?\d+$/.test(word) ? Number(word) : Number.NaN;
     if (Number.isSafeInteger(number)) {
-      const primes = await factors(process, number);
+      const primes = await primeFactors(process, number);
       return process.stdout.write(`${[`${number}:`, ...primes].join(" ")}\n`);
     }
     await printError(process, `'${word}' is not a valid positive integer`);

@@ -32,10 +32,10 @@ const volumeClasses = ({ spec }: PersistentVolume): string[] =>
   spec?.volumeAttributesClassName ? [spec.volumeAttributesClassName] : [];
 
 /** Computes a class's finalizers, or returns undefined if they need no change. */
-export function planFinalizers(attributesClass: AttributesClass, used: boolean): string[] | undefined {
+export function planFinalizers(attributesClass: AttributesClass, isInUse: boolean): string[] | undefined {
   const { finalizers = [], deletionTimestamp } = attributesClass.metadata;
   const hasFinalizer = finalizers.includes(FINALIZER);
-  if (deletionTimestamp) return hasFinalizer && !used ? finalizers.filter((name) => name !== FINALIZER) : undefined;
+  if (deletionTimestamp) return hasFinalizer && !isInUse ? finalizers.filter((name) => name !== FINALIZER) : undefined;
   return hasFinalizer ? undefined : [...finalizers, FINALIZER];
 }
 

@@ -3,7 +3,7 @@ import { blockProperties, expectArgs, requireOnce } from "../../corefile/read.js
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
-const ADDRESS = "localhost:9153";
+const DEFAULT_ADDRESS = "localhost:9153";
 
 /** Validates a property. Only `runtime_metrics` is accepted, and it has no effect because there is no Go runtime. */
 function checkProperty(property: CorefileDirective): void {
@@ -18,7 +18,7 @@ function checkProperty(property: CorefileDirective): void {
  */
 export const setup: PluginSetup = (directive, { cluster, metrics }, directives) => {
   requireOnce(directives);
-  const [address = ADDRESS] = expectArgs(directive, 0, 1);
+  const [address = DEFAULT_ADDRESS] = expectArgs(directive, 0, 1);
   for (const property of blockProperties(directive)) checkProperty(property);
   const page = {
     path: "/metrics",

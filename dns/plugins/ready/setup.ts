@@ -3,8 +3,8 @@ import { blockProperties, expectArgs, requireOnce } from "../../corefile/read.js
 import type { PluginSetup } from "../../plugin.js";
 import { pagePlugin, webAddress } from "../web.js";
 
-const ADDRESS = ":8181";
-const MONITOR: readonly string[] = ["until-ready", "continuously"];
+const DEFAULT_ADDRESS = ":8181";
+const MONITOR_TYPES: readonly string[] = ["until-ready", "continuously"];
 
 /**
  * Validates the `monitor` property. Both of its values behave the same in mockube, because the cluster's DNS zone stays
@@ -13,7 +13,7 @@ const MONITOR: readonly string[] = ["until-ready", "continuously"];
 function checkMonitor(property: CorefileDirective): void {
   if (property.name !== "monitor") throw new CorefileError(property.line, `unknown property '${property.name}'`);
   const [type] = expectArgs(property, 1);
-  if (!MONITOR.includes(type)) throw new CorefileError(property.line, `monitor type '${type}' not supported`);
+  if (!MONITOR_TYPES.includes(type)) throw new CorefileError(property.line, `monitor type '${type}' not supported`);
 }
 
 /**
@@ -22,7 +22,7 @@ function checkMonitor(property: CorefileDirective): void {
  */
 export const setup: PluginSetup = (directive, { cluster, block }, directives) => {
   requireOnce(directives);
-  const [address = ADDRESS] = expectArgs(directive, 0, 1);
+  const [address = DEFAULT_ADDRESS] = expectArgs(directive, 0, 1);
   for (const property of blockProperties(directive)) checkMonitor(property);
   const hasKubernetesPlugin = block.directives.some(({ name }) => name === "kubernetes");
   const respond = () => (hasKubernetesPlugin && !cluster.synced ? { code: 503, text: "kubernetes" } : { text: "OK" });

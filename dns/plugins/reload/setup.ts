@@ -2,9 +2,9 @@ import { type CorefileDirective, CorefileError, type ServerBlock } from "../../c
 import { expectArgs, parseDurationArg } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 
-const MIN_INTERVAL = 2000;
-const MIN_JITTER = 1000;
-const DEFAULT_INTERVAL = 30_000;
+const MIN_INTERVAL_MS = 2000;
+const MIN_JITTER_MS = 1000;
+const DEFAULT_INTERVAL_MS = 30_000;
 
 /**
  * Parses the interval at which the Corefile is checked for changes, in milliseconds. The jitter is validated but
@@ -13,10 +13,10 @@ const DEFAULT_INTERVAL = 30_000;
 function parseInterval(directive: CorefileDirective): number {
   const { line } = directive;
   const [intervalText, jitterText] = expectArgs(directive, 0, 2);
-  const interval = intervalText === undefined ? DEFAULT_INTERVAL : parseDurationArg(intervalText, line);
-  if (interval < MIN_INTERVAL) throw new CorefileError(line, "interval value must be greater or equal to 2s");
+  const interval = intervalText === undefined ? DEFAULT_INTERVAL_MS : parseDurationArg(intervalText, line);
+  if (interval < MIN_INTERVAL_MS) throw new CorefileError(line, "interval value must be greater or equal to 2s");
   const jitterMs = jitterText === undefined ? 0 : parseDurationArg(jitterText, line);
-  if (jitterMs !== 0 && jitterMs < MIN_JITTER)
+  if (jitterMs !== 0 && jitterMs < MIN_JITTER_MS)
     throw new CorefileError(line, "jitter value must be 0 or greater or equal to 1s");
   return interval;
 }

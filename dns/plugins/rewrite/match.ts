@@ -8,7 +8,7 @@ import { normalizeZone } from "../../corefile/zones.js";
 /** Returns the new name, or undefined if the name does not match. */
 export type Replace = (name: string) => string | undefined;
 
-const MAX_REGEXP = 10_000;
+const MAX_REGEXP_LENGTH = 10_000;
 
 /** Normalizes a name to lower case with a trailing dot. Source: CoreDNS plugin/normalize.go. */
 export const normalized = (name: string): string => `${normalizeZone(name)}.`;
@@ -32,7 +32,8 @@ const countPlaceholders = (text: string): number => new Set(text.match(/\{(?:\d{
 
 /** Reads a pattern, and checks that `to` only uses groups that exist. Throws CorefileError. */
 export function parsePattern(from: string, to: string, line: number): RegExp {
-  if (from.length > MAX_REGEXP) throw new CorefileError(line, `regex pattern too long: ${from.length} > ${MAX_REGEXP}`);
+  if (from.length > MAX_REGEXP_LENGTH)
+    throw new CorefileError(line, `regex pattern too long: ${from.length} > ${MAX_REGEXP_LENGTH}`);
   const pattern = compileGoRegexp(from, line);
   if (countPlaceholders(to) > countGroups(pattern)) {
     throw new CorefileError(

@@ -39,7 +39,7 @@ const LINGER_MS = 10_000;
 
 export class SpdyConnection implements SpdyTransport {
   private readonly streams = new Map<number, SpdyStream>();
-  private readonly writer = new HeaderWriter();
+  private readonly headerWriter = new HeaderWriter();
   private readonly backpressure: Backpressure;
   private lastStreamId = 0;
   private isClosed = false;
@@ -126,7 +126,7 @@ export class SpdyConnection implements SpdyTransport {
   private handleControlFrame(frame: SpdyFrame): void {
     switch (frame.type) {
       case "stream":
-        this.acceptStream(frame.id, frame.headers, frame.isLast);
+        this.handleNewStream(frame.id, frame.headers, frame.isLast);
         break;
       case "reset": {
         const stream = this.streams.get(frame.id);
@@ -156,7 +156,7 @@ export class SpdyConnection implements SpdyTransport {
     return this.handler.accepts(headers) ? undefined : RESET.cancel;
   }
 
-  private acceptStream(id: number, headers: SpdyHeaders, isLast: boolean): void {
+  private handleNewStream(id: number, headers: SpdyHeaders, isLast: boolean): void {
     const resetStatus = this.admitStream(id, headers);
     if (resetStatus !== undefined) {
       this.sendControl(resetFrame(id, resetStatus));
@@ -164,7 +164,7 @@ export class SpdyConnection implements SpdyTransport {
     }
     const stream = new SpdyStream(id, headers, this);
     this.streams.set(id, stream);
-    this.sendControl(replyFrame(id, this.writer));
+    this.sendControl(replyFrame(id, this.headerWriter));
     if (isLast) stream.receive(Buffer.alloc(0), true);
     this.handler.open(stream);
   }

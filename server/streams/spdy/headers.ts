@@ -46,7 +46,7 @@ export class HeaderReader {
       throw new SpdyError(`headers: ${publicMessage(error)}`);
     }
     this.window = Buffer.concat([this.window ?? DICTIONARY, text]).subarray(-WINDOW_BYTES);
-    return parse(text);
+    return parseHeaderBlock(text);
   }
 
   /**
@@ -71,7 +71,7 @@ export class HeaderReader {
 }
 
 /** Parses a decompressed block: the number of headers, then each name and value as a length-prefixed string. */
-function parse(text: Buffer): SpdyHeaders {
+function parseHeaderBlock(text: Buffer): SpdyHeaders {
   let offset = 0;
   const readUint32 = (): number => {
     if (offset + 4 > text.length) throw new SpdyError("headers: too short");
@@ -108,7 +108,7 @@ const ZLIB_HEADER = Buffer.of(0x78, 0x01);
 
 /** Encodes header blocks as a zlib stream. Headers are short, so they are stored in uncompressed deflate blocks. */
 export class HeaderWriter {
-  private isFirst = true;
+  private isFirstBlock = true;
 
   write(headers: SpdyHeaders): Buffer {
     const count = Buffer.alloc(4);
@@ -122,8 +122,8 @@ export class HeaderWriter {
     blockHeader.writeUInt16LE(text.length, 1);
     blockHeader.writeUInt16LE(~text.length & 0xffff, 3);
 
-    const zlibHeader = this.isFirst ? [ZLIB_HEADER] : [];
-    this.isFirst = false;
+    const zlibHeader = this.isFirstBlock ? [ZLIB_HEADER] : [];
+    this.isFirstBlock = false;
     return Buffer.concat([...zlibHeader, blockHeader, text, FLUSH]);
   }
 }

@@ -39,13 +39,13 @@ export function validateConversion(
   const { strategy = "", webhook } = conversion;
   const clientConfig = webhook?.clientConfig;
   const reviewVersions = webhook?.conversionReviewVersions ?? [];
-  const fieldPath = `${path}.webhookClientConfig`;
+  const clientConfigPath = `${path}.webhookClientConfig`;
 
   const errors: FieldError[] = [];
   if (strategy === "") errors.push(required(`${path}.strategy`));
   else if (!STRATEGIES.includes(strategy)) errors.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
   if (strategy !== "Webhook") {
-    if (clientConfig) errors.push(forbidden(fieldPath, "should not be set when strategy is not set to Webhook"));
+    if (clientConfig) errors.push(forbidden(clientConfigPath, "should not be set when strategy is not set to Webhook"));
     if (reviewVersions.length > 0)
       errors.push(
         forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"),
@@ -53,12 +53,12 @@ export function validateConversion(
     return errors;
   }
 
-  if (!clientConfig) errors.push(required(fieldPath, "required when strategy is set to Webhook"));
+  if (!clientConfig) errors.push(required(clientConfigPath, "required when strategy is set to Webhook"));
   else {
     const { caBundle } = clientConfig;
-    errors.push(...validateWebhookClient(clientConfig, fieldPath));
+    errors.push(...validateWebhookClient(clientConfig, clientConfigPath));
     const error = requireValidCABundle ? validateCABundle(caBundle) : undefined;
-    if (error) errors.push(invalid(`${fieldPath}.caBundle`, caBundle, error));
+    if (error) errors.push(invalid(`${clientConfigPath}.caBundle`, caBundle, error));
   }
   return [
     ...errors,

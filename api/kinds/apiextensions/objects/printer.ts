@@ -19,12 +19,12 @@ const AGE: CustomResourceColumnDefinition = {
 
 export function customPrinter(definitions: readonly CustomResourceColumnDefinition[] | undefined): Printer {
   const columns: TableColumn[] = [NAME_COLUMN];
-  const cells: ((object: object, ctx: PrintContext) => TableCell)[] = [];
+  const cellFormatters: ((object: object, ctx: PrintContext) => TableCell)[] = [];
   const effectiveDefinitions = definitions?.length ? definitions : [AGE];
   for (const { name, type, format, priority, description, jsonPath: text } of effectiveDefinitions) {
-    const path = compileJsonPath(text);
+    const findMatches = compileJsonPath(text);
     // An invalid JSONPath hides its column and all later columns.
-    if (!path) break;
+    if (!findMatches) break;
     columns.push({
       name,
       type: type as TableColumn["type"],
@@ -32,12 +32,15 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
       ...(priority ? { priority } : {}),
       description: description || `Custom resource definition column (in JSONPath format): ${text}`,
     });
-    cells.push((object, ctx) => {
-      const [value] = path(object);
+    cellFormatters.push((object, ctx) => {
+      const [value] = findMatches(object);
       return value === undefined ? null : formatCell(value, type, ctx);
     });
   }
-  return printer(columns, (object, ctx) => [object.metadata.name ?? "", ...cells.map((cell) => cell(object, ctx))]);
+  return printer(columns, (object, ctx) => [
+    object.metadata.name ?? "",
+    ...cellFormatters.map((cell) => cell(object, ctx)),
+  ]);
 }
 
 /**

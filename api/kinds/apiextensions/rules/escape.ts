@@ -6,13 +6,13 @@ const RESERVED = new Set(
     " ",
   ),
 );
-const CHARACTERS: Readonly<Record<string, string>> = {
+const ESCAPES_BY_CHARACTER: Readonly<Record<string, string>> = {
   __: "__underscores__",
   ".": "__dot__",
   "-": "__dash__",
   "/": "__slash__",
 };
-const SEQUENCES = new Map(Object.entries(CHARACTERS).map(([char, sequence]) => [sequence, char]));
+const CHARACTERS_BY_ESCAPE = new Map(Object.entries(ESCAPES_BY_CHARACTER).map(([char, sequence]) => [sequence, char]));
 
 export const isReserved = (word: string): boolean => RESERVED.has(word);
 
@@ -20,20 +20,20 @@ export const isReserved = (word: string): boolean => RESERVED.has(word);
 export function escapeName(name: string): string | undefined {
   if (RESERVED.has(name)) return `__${name}__`;
   if (!/^[A-Za-z_./-][\w./-]*$/.test(name)) return undefined;
-  return /__|[./-]/.test(name) ? name.replace(/__|[./-]/g, (c) => CHARACTERS[c]) : name;
+  return /__|[./-]/.test(name) ? name.replace(/__|[./-]/g, (c) => ESCAPES_BY_CHARACTER[c]) : name;
 }
 
 /** Converts an escaped CEL name back to a property name. Returns undefined for an invalid escape. */
 export function unescapeName(name: string): string | undefined {
   if (!name.includes("__")) return name;
-  let ok = true;
+  let isValid = true;
   const unescaped = name.replace(/__[^_]+__/g, (sequence) => {
-    const char = SEQUENCES.get(sequence);
+    const char = CHARACTERS_BY_ESCAPE.get(sequence);
     if (char !== undefined) return char;
     // Any other sequence must be a reserved word that makes up the whole name, such as `__namespace__`.
     const word = sequence.slice(2, -2);
-    if (!RESERVED.has(word) || sequence.length !== name.length) ok = false;
+    if (!RESERVED.has(word) || sequence.length !== name.length) isValid = false;
     return word;
   });
-  return ok ? unescaped : undefined;
+  return isValid ? unescaped : undefined;
 }

@@ -9,7 +9,7 @@ import type { BoundObjectReference, TokenRequest, TokenRequestSpec } from "../..
 import { builtIn } from "../../schema/schema.js";
 import { sortedMap } from "../../validation/equality.js";
 
-const HOUR = 3600;
+const DEFAULT_EXPIRATION_SECONDS = 3600;
 const MIN_EXPIRATION_SECONDS = 600;
 const MAX_EXPIRATION_SECONDS = 2 ** 32;
 
@@ -59,7 +59,7 @@ export const tokenRequest: Kind<TokenRequest> = {
   verbs: ["create"],
   schema: builtIn("io.k8s.api.authentication.v1.TokenRequest"),
   defaults(object) {
-    object.spec = { ...object.spec, expirationSeconds: object.spec?.expirationSeconds ?? HOUR };
+    object.spec = { ...object.spec, expirationSeconds: object.spec?.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS };
   },
   validate({ spec: { expirationSeconds, boundObjectRef, audiences, attestations } }, { features }): FieldError[] {
     const errors = validateExpiration(expirationSeconds);

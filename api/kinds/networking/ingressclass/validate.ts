@@ -11,28 +11,28 @@ import {
 
 const MAX_CONTROLLER_LENGTH = 250;
 const SCOPES = ["Cluster", "Namespace"];
-const PATH = "spec.parameters";
+const PARAMETERS_PATH = "spec.parameters";
 
 function validateScope(parameters: IngressClassParametersReference): FieldError[] {
   const scope = parameters.scope ?? undefined;
   const namespace = parameters.namespace ?? undefined;
-  const fieldPath = `${PATH}.namespace`;
-  if (scope === undefined) return [required(`${PATH}.scope`)];
-  if (!SCOPES.includes(scope)) return [notSupportedText(`${PATH}.scope`, scope, SCOPES)];
+  const namespacePath = `${PARAMETERS_PATH}.namespace`;
+  if (scope === undefined) return [required(`${PARAMETERS_PATH}.scope`)];
+  if (!SCOPES.includes(scope)) return [notSupportedText(`${PARAMETERS_PATH}.scope`, scope, SCOPES)];
   if (scope === "Cluster")
-    return namespace === undefined ? [] : [forbidden(fieldPath, "`parameters.scope` is set to 'Cluster'")];
+    return namespace === undefined ? [] : [forbidden(namespacePath, "`parameters.scope` is set to 'Cluster'")];
   return namespace === undefined
-    ? [required(fieldPath, "`parameters.scope` is set to 'Namespace'")]
-    : validateDNS1123Label(namespace, fieldPath);
+    ? [required(namespacePath, "`parameters.scope` is set to 'Namespace'")]
+    : validateDNS1123Label(namespace, namespacePath);
 }
 
 function validateParameters(parameters: IngressClassParametersReference | undefined): FieldError[] {
   if (!parameters) return [];
   const group = parameters.apiGroup ?? undefined;
   return [
-    ...(group === undefined ? [] : validateDNS1123Subdomain(group, `${PATH}.apiGroup`)),
-    ...validatePathSegment(parameters.kind, `${PATH}.kind`),
-    ...validatePathSegment(parameters.name, `${PATH}.name`),
+    ...(group === undefined ? [] : validateDNS1123Subdomain(group, `${PARAMETERS_PATH}.apiGroup`)),
+    ...validatePathSegment(parameters.kind, `${PARAMETERS_PATH}.kind`),
+    ...validatePathSegment(parameters.name, `${PARAMETERS_PATH}.name`),
     ...validateScope(parameters),
   ];
 }

@@ -48,14 +48,14 @@ export function clusterSlots(view: ClusterView): RedisReply {
     id,
     hostname === "" ? [] : ["hostname", hostname],
   ];
-  const found = shardsOf(view).flatMap(([main, ...replicas]) =>
+  const ranges = shardsOf(view).flatMap(([main, ...replicas]) =>
     view.slots.rangesFor(main.id).map(([from, to]) => ({
       from,
       to,
       nodes: [main, ...replicas.filter(({ health }) => health !== "fail")].map(nodeReply),
     })),
   );
-  return found.sort((a, b) => a.from - b.from).map(({ from, to, nodes }) => [from, to, ...nodes]);
+  return ranges.sort((a, b) => a.from - b.from).map(({ from, to, nodes }) => [from, to, ...nodes]);
 }
 
 /** Describes a node for `CLUSTER SHARDS`, as a list of alternating field names and values. */

@@ -24,16 +24,16 @@ export function logicalWorkingDir({ process, variables }: Shell): string {
 }
 
 export const cd: ShellBuiltin = async (shell, args) => {
-  const words = args.slice(1).filter((arg) => !/^-[LPe]+$/.test(arg) && arg !== "--");
+  const operands = args.slice(1).filter((arg) => !/^-[LPe]+$/.test(arg) && arg !== "--");
   const isPhysical = args.includes("-P");
-  if (words.length === 0 && shell.isBash && shell.get("HOME") === undefined) throw new ShellError("HOME not set");
-  const [word = shell.get("HOME") ?? ""] = words;
-  const from = logicalWorkingDir(shell);
-  const target = word === "-" ? shell.get("OLDPWD") : word;
+  if (operands.length === 0 && shell.isBash && shell.get("HOME") === undefined) throw new ShellError("HOME not set");
+  const [operand = shell.get("HOME") ?? ""] = operands;
+  const previousDir = logicalWorkingDir(shell);
+  const target = operand === "-" ? shell.get("OLDPWD") : operand;
   if (target === undefined) throw new ShellError("OLDPWD not set", 1);
   if (target === "") return 0;
 
-  const path = normalizePath(target.startsWith("/") ? target : `${from}/${target}`);
+  const path = normalizePath(target.startsWith("/") ? target : `${previousDir}/${target}`);
   try {
     shell.process.files.enter(isPhysical ? target : path);
   } catch (error) {
@@ -46,9 +46,9 @@ export const cd: ShellBuiltin = async (shell, args) => {
     ]);
   }
 
-  shell.variables.set("OLDPWD", from);
+  shell.variables.set("OLDPWD", previousDir);
   shell.variables.set("PWD", isPhysical ? shell.process.files.folder : path);
-  if (word === "-") await shell.process.stdout.write(`${path}\n`);
+  if (operand === "-") await shell.process.stdout.write(`${path}\n`);
   return 0;
 };
 

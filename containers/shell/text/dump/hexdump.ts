@@ -19,7 +19,7 @@ const UNITS: Readonly<Record<string, DumpUnit>> = {
 const hex = (offset: number, digits: number): string => offset.toString(16).padStart(digits, "0");
 
 /** Formats a line of `hexdump -C`: the offset, two groups of eight hex bytes, and the printable characters. */
-function canonical(bytes: Uint8Array, offset: number): string {
+function formatCanonicalLine(bytes: Uint8Array, offset: number): string {
   const pairs = Array.from(bytes, (byte, i) => `${i === 8 ? "  " : " "}${hex(byte, 2)}`).join("");
   return `${hex(offset, 8)} ${pairs.padEnd(3 * BYTES_PER_LINE + 1)}  |${toPrintable(bytes)}|`;
 }
@@ -95,7 +95,7 @@ export const hexdump: Program = async (process) => {
     ...limits,
     width: BYTES_PER_LINE,
     isVerbose,
-    line: isCanonical ? canonical : formatLine,
+    line: isCanonical ? formatCanonicalLine : formatLine,
     end: (offset) => hex(offset, digits),
   });
 };

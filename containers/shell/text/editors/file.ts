@@ -20,7 +20,7 @@ export const editorFiles = (files: ProcessFiles): EditorFiles => ({
     if (files.stat(path).size > MAX_TEXT_LENGTH) throw new SystemError("EFBIG");
     return decode(files.read(path));
   },
-  write: (path, text, how) => files.write(path, encode(text), how),
+  write: (path, text, options) => files.write(path, encode(text), options),
   isWritable: (path) => files.kind(path) === undefined || files.may(path, "write"),
 });
 

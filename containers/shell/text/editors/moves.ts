@@ -16,7 +16,7 @@ export class VerticalMoves {
 
   constructor(
     private readonly buffer: EditBuffer,
-    private readonly tab: () => number,
+    private readonly tabWidth: () => number,
   ) {}
 
   /** Returns the position `delta` lines below the cursor, as close to the goal column as possible, and remembers it. */
@@ -28,8 +28,8 @@ export class VerticalMoves {
       goal !== undefined && goal.at.line === cursor.line && goal.at.column === cursor.column;
     const columns = continuesVerticalMove
       ? goal.columns
-      : toScreenColumn(lines[cursor.line], cursor.column, this.tab());
-    const position = { line, column: toLineIndex(lines[line], columns, this.tab()) };
+      : toScreenColumn(lines[cursor.line], cursor.column, this.tabWidth());
+    const position = { line, column: toLineIndex(lines[line], columns, this.tabWidth()) };
     this.goal = { at: position, columns };
     return position;
   }

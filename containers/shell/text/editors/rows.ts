@@ -16,7 +16,7 @@ interface RowStart {
 
 const SINGLE_ROW: readonly RowStart[] = [{ column: 0, index: 0 }];
 
-function computeRowStarts(text: string, width: number, tab: number): readonly RowStart[] {
+function computeRowStarts(text: string, width: number, tabWidth: number): readonly RowStart[] {
   // The line fits even if every character is two columns wide.
   if (text.length * 2 <= width && !text.includes("\t")) return SINGLE_ROW;
   if (isPrintableAscii(text))
@@ -29,7 +29,7 @@ function computeRowStarts(text: string, width: number, tab: number): readonly Ro
   let index = 0;
   let rowStartColumn = 0;
   for (const char of text) {
-    const size = char === "\t" ? tab - (screenColumn % tab) : charWidth(char);
+    const size = char === "\t" ? tabWidth - (screenColumn % tabWidth) : charWidth(char);
     if (screenColumn + size > rowStartColumn + width) {
       // A tab that does not fit is split across the two rows. Any other character moves to the next row whole.
       rowStartColumn = char === "\t" ? rowStartColumn + width : screenColumn;
@@ -48,14 +48,14 @@ export class TextRows {
   constructor(
     private readonly lines: readonly string[],
     readonly width: number,
-    private readonly tab: number,
+    private readonly tabWidth: number,
   ) {}
 
   /** Where the rows of a line begin. */
   starts(line: number): readonly RowStart[] {
     const cached = this.startsByLine.get(line);
     if (cached) return cached;
-    const starts = computeRowStarts(this.lines[line], this.width, this.tab);
+    const starts = computeRowStarts(this.lines[line], this.width, this.tabWidth);
     this.startsByLine.set(line, starts);
     return starts;
   }

@@ -14,7 +14,7 @@ const STORAGE = "requests.storage";
  * Separates the StorageClass from the resource in a quota name such as
  * `gold.storageclass.storage.k8s.io/requests.storage`.
  */
-const OF_CLASS = ".storageclass.storage.k8s.io/";
+const CLASS_INFIX = ".storageclass.storage.k8s.io/";
 
 /**
  * Returns the storage to charge, in whole bytes. This is the larger of the requested and the allocated storage, which
@@ -34,8 +34,8 @@ function usage(claim: PersistentVolumeClaim): ResourceList {
   if (storage !== undefined) result[STORAGE] = storage;
   const storageClass = storageClassOf(claim);
   if (!storageClass) return result;
-  result[storageClass + OF_CLASS + CLAIMS] = "1";
-  if (storage !== undefined) result[storageClass + OF_CLASS + STORAGE] = storage;
+  result[storageClass + CLASS_INFIX + CLAIMS] = "1";
+  if (storage !== undefined) result[storageClass + CLASS_INFIX + STORAGE] = storage;
   return result;
 }
 
@@ -60,7 +60,8 @@ export const claimEvaluator: QuotaEvaluator<PersistentVolumeClaim> = {
   matching: (names) =>
     names.filter(
       (name) =>
-        name === COUNT || [CLAIMS, STORAGE].some((resource) => name === resource || name.endsWith(OF_CLASS + resource)),
+        name === COUNT ||
+        [CLAIMS, STORAGE].some((resource) => name === resource || name.endsWith(CLASS_INFIX + resource)),
     ),
   inScope,
   usage,
