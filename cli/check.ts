@@ -55,20 +55,26 @@ Examples:
     .action(check);
 }
 
-const pluralize = (formatSeverityCount: number, noun: string): string =>
-  `${formatSeverityCount} ${noun}${formatSeverityCount === 1 ? "" : "s"}`;
+const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+function findingLines(finding: Finding): readonly string[] {
+  const lines = formatFinding(finding, inEnglish);
+  // Print only the first line of "not run" notes, because most of a chart's containers get one and the advice is
+  // always the same.
+  return finding.code === NOT_RUN ? lines.slice(0, 1) : lines;
+}
 
 function formatReport({ workloads, findings }: CheckReport, passed: boolean): string[] {
   const formatSeverityCount = (severity: Finding["severity"]): string =>
     pluralize(findings.filter((finding) => finding.severity === severity).length, severity);
-  return [
-    // Print only the first line of "not run" notes, because most of a chart's containers get one and the advice is
-    // always the same.
-    ...findings.flatMap((finding) =>
-      formatFinding(finding, inEnglish).slice(0, finding.code === NOT_RUN ? 1 : undefined),
-    ),
-    `${passed ? green("passed") : red("failed")}: ${pluralize(workloads, "workload")}, ${formatSeverityCount("error")}, ${formatSeverityCount("warning")}, ${formatSeverityCount("note")}`,
+  const verdict = passed ? green("passed") : red("failed");
+  const counts = [
+    pluralize(workloads, "workload"),
+    formatSeverityCount("error"),
+    formatSeverityCount("warning"),
+    formatSeverityCount("note"),
   ];
+  return [...findings.flatMap(findingLines), `${verdict}: ${counts.join(", ")}`];
 }
 
 async function check(flags: CheckFlags, command: Command): Promise<void> {
@@ -79,10 +85,11 @@ async function check(flags: CheckFlags, command: Command): Promise<void> {
     within: flags.timeout,
     minUptime: flags.minUptime,
   });
+
   progress(`Waiting up to ${flags.timeout} for rollouts`);
-  const report: CheckReport = await requireSuccess(api.ask("POST", `/mockube/check?${query}`)).finally(() =>
-    progress(),
-  );
+  const clearProgress = (): void => progress();
+  const report: CheckReport = await requireSuccess(api.ask("POST", `/mockube/check?${query}`)).finally(clearProgress);
+
   const passed = !report.findings.some(
     ({ severity }) => severity === "error" || (severity === "warning" && flags.failOnWarnings),
   );

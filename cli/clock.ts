@@ -7,7 +7,9 @@ interface ClockStatus {
   /** The cluster's current time, in RFC 3339 format. */
   readonly now: string;
   readonly clock: "manual" | "real" | "skipping";
+  /** How far the clock was advanced. */
   readonly movedMs?: number;
+  /** Whether more work is scheduled for later. */
   readonly pending?: boolean;
 }
 

@@ -7,8 +7,11 @@ import { argumentParser } from "./flags.js";
 
 export function flagOption(key: FlagKey, defaults: FlagValues = FLAG_DEFAULTS): Option {
   const { type, argument, description, short, isHidden = false, conflicts = [] } = FLAGS[key];
+  // A boolean flag that is on by default is offered in its negated form.
   if (defaults[key] === true) return new Option(`--no-${flagName(key)}`, description);
-  const usage = `${short ? `${short}, ` : ""}--${flagName(key)}${argument ? ` <${argument}>` : ""}`;
+  const shortPrefix = short ? `${short}, ` : "";
+  const argumentSuffix = argument ? ` <${argument}>` : "";
+  const usage = `${shortPrefix}--${flagName(key)}${argumentSuffix}`;
   const option = new Option(usage, description)
     .default(defaults[key])
     .conflicts([...conflicts])
@@ -30,7 +33,10 @@ export function addClusterFlags(command: Command, defaults: FlagValues): Command
       command.addOption(option);
       // A flag that requires no argument is a boolean. Add its hidden opposite, so that the command line can override a
       // config file.
-      if (!option.required) command.addOption(new Option(`--${option.negate ? "" : "no-"}${flagName(key)}`).hideHelp());
+      if (!option.required) {
+        const opposite = option.negate ? `--${flagName(key)}` : `--no-${flagName(key)}`;
+        command.addOption(new Option(opposite).hideHelp());
+      }
     }
   }
   return command;

@@ -7,6 +7,13 @@ import { defaultClassCommand, needsDefaultClass } from "../controllers/volume/de
 /** The delay before warning. It lets the claim bind, or a StorageClass later in the same manifest be created. */
 const GRACE_MS = 1000;
 
+function suggestFix(command: "up" | "exec", classes: readonly StorageClass[]): string {
+  const fixCommand = defaultClassCommand(classes);
+  if (command === "up") return `Run: ${fixCommand}`;
+  const alternative = fixCommand.startsWith("kubectl") ? `, or run: ${fixCommand}` : "";
+  return `Use mockube exec --environment kind${alternative}`;
+}
+
 /**
  * Watches for a claim that is stuck because there is no default StorageClass, and warns once. Returns a function that
  * runs a final check and stops the watch.
@@ -20,30 +27,32 @@ export function watchForMissingDefaultClass(
   /** The claims without a class that were created since the last check. */
   const candidates: PersistentVolumeClaim[] = [];
   let timer: NodeJS.Timeout | undefined;
+
   const warnIfClaimIsWaiting = (): void => {
     clearTimeout(timer);
     timer = undefined;
     if (candidates.length === 0) return;
+
     const classes = informers.informer<StorageClass>(CLASSES).list();
-    const waitingClaim = candidates
-      .splice(0)
+    const newClaims = candidates.splice(0);
+    const waitingClaim = newClaims
       .map(({ metadata: { namespace = "", name = "" } }) => claims.get(namespace, name))
       .find((claim) => claim && needsDefaultClass(claim, classes));
     if (!waitingClaim) return;
+
     unwatch();
-    const fixCommand = defaultClassCommand(classes);
-    const fix =
-      command === "up"
-        ? `Run: ${fixCommand}`
-        : `Use mockube exec --environment kind${fixCommand.startsWith("kubectl") ? `, or run: ${fixCommand}` : ""}`;
+    const fix = suggestFix(command, classes);
     warn(`claim ${keyOf(waitingClaim)} is waiting, because this cluster has no default StorageClass. ${fix}`);
   };
+
   const add = (claim: PersistentVolumeClaim): void => {
-    // The empty list makes this a check of the claim alone. The StorageClasses are checked after the delay.
+    // Pass no StorageClasses, to test only whether the claim relies on a default. Whether a default exists is checked
+    // after the delay.
     if (!needsDefaultClass(claim, [])) return;
     candidates.push(claim);
     timer ??= setTimeout(warnIfClaimIsWaiting, GRACE_MS).unref();
   };
+
   // Existing claims are parsed and passed to `add` only if their JSON contains "Pending".
   const unwatch = claims.handle({ add }, ['"Pending"']);
   warnIfClaimIsWaiting();

@@ -71,6 +71,7 @@ async function listFaults(flags: ListFlags, self: Command): Promise<void> {
   if (flags.json) return printJson(JSON.stringify(faults));
   if (faults.length === 0) printStderr("there are no faults");
   for (const { id, hits, options } of faults) {
+    // An option with a list of values is printed once for each value.
     const pairs = Object.entries(options).flatMap(([name, value]) => [value].flat().map((item) => `${name}=${item}`));
     print(`${id}  ${hits} hit${hits === 1 ? "" : "s"}  ${pairs.join(" ")}`);
   }

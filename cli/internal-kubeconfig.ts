@@ -9,9 +9,12 @@ import { modifyKubeconfig } from "../client/kubeconfig/file.js";
 import { UserError } from "../client/user-error.js";
 import { urlHost } from "../cluster/identity/certificate-names.js";
 
+/** Matches the host in a `server:` line: an IPv6 address in brackets, or else everything up to the port. */
+const SERVER_HOST = /(?<=^ +server: https:\/\/)(\[.*\]|[^:\s]+)/m;
+
 /** Replaces the server's host in a kubeconfig from `renderKubeconfig`. */
 export const withServerHost = (kubeconfig: string, host: string): string =>
-  kubeconfig.replace(/(?<=^ +server: https:\/\/)(\[.*\]|[^:\s]+)/m, urlHost(host));
+  kubeconfig.replace(SERVER_HOST, urlHost(host));
 
 /**
  * Writes a copy of the kubeconfig that points to `host`. Throws unless the file is missing, empty, or an earlier copy
@@ -20,8 +23,9 @@ export const withServerHost = (kubeconfig: string, host: string): string =>
 export async function writeInternalKubeconfig(file: string, kubeconfig: string, host: string): Promise<void> {
   await modifyKubeconfig(file, (text) => {
     const { contexts } = readContexts(file);
-    const isCopy = contexts.length === 1 && !contexts[0].owner && hasOnlyOurEntries(text);
-    if (!isCopy && !/^[\s\0]*$/.test(text))
+    const isEarlierCopy = contexts.length === 1 && !contexts[0].owner && hasOnlyOurEntries(text);
+    const isBlank = /^[\s\0]*$/.test(text);
+    if (!isEarlierCopy && !isBlank)
       throw new UserError(`--internal-kubeconfig would overwrite ${file}: choose a file of its own`);
     return withServerHost(kubeconfig, host);
   });

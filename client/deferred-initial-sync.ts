@@ -11,7 +11,7 @@ const PAGE_SIZE = 256;
 export class DeferredInitialSync {
   readonly #store: Pick<Store, "list" | "revision">;
   /** The revision when the cluster began to serve clients. */
-  #upTo = 0;
+  #startRevision = 0;
   /** The handlers that await a replay. Undefined after `replayDeferred` has finished. */
   #deferred: { readonly prefix: string; readonly notify: (entry: KeyValue) => void }[] | undefined = [];
   #isReplayingOld = false;
@@ -25,7 +25,7 @@ export class DeferredInitialSync {
    * deferred.
    */
   markRevision(): void {
-    this.#upTo = this.#store.revision;
+    this.#startRevision = this.#store.revision;
   }
 
   /**
@@ -36,26 +36,28 @@ export class DeferredInitialSync {
 
   /** Replays the entries under a prefix to a new handler. With `canWait`, old entries are left to `replayDeferred`. */
   replayExisting(prefix: string, notify: (entry: KeyValue) => void, canWait: boolean): void {
-    const waiting = canWait ? this.#deferred : undefined;
-    waiting?.push({ prefix, notify });
+    const defersOldEntries = canWait && this.#deferred !== undefined;
+    if (defersOldEntries) this.#deferred?.push({ prefix, notify });
     const { entries } = this.#store.list(prefix);
-    this.#replay(waiting ? entries.filter(({ revision }) => revision > this.#upTo) : entries, notify);
+    const replayedNow = defersOldEntries ? entries.filter(({ revision }) => revision > this.#startRevision) : entries;
+    this.#replay(replayedNow, notify);
   }
 
   /** Replays the current state of all objects to the deferred handlers, yielding after each page. */
   *replayDeferred(): Generator<void, void> {
-    for (const { prefix, notify } of this.#deferred ?? [])
+    for (const { prefix, notify } of this.#deferred ?? []) {
       for (const entries of listPages(this.#store, prefix, PAGE_SIZE)) {
         this.#replay(entries, notify);
         yield;
       }
+    }
     this.#deferred = undefined;
   }
 
   #replay(entries: readonly KeyValue[], notify: (entry: KeyValue) => void): void {
     try {
       for (const entry of entries) {
-        this.#isReplayingOld = entry.revision <= this.#upTo;
+        this.#isReplayingOld = entry.revision <= this.#startRevision;
         notify(entry);
       }
     } finally {

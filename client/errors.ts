@@ -16,7 +16,9 @@ export const isAlreadyExists = (error: unknown): boolean => hasReason(error, "Al
 export const isConflict = (error: unknown): boolean => hasReason(error, "Conflict");
 export const isInvalid = (error: unknown): boolean => hasReason(error, "Invalid");
 export const isForbidden = (error: unknown): boolean => hasReason(error, "Forbidden");
-/** Whether the server is overloaded or has failed, so that a retry may succeed. */
+/**
+ * Whether the server is overloaded or has failed, so that a retry may succeed. Also true for an error without a Status.
+ */
 export const isTransient = (error: unknown): boolean => [429, 500, 503, 504].includes(statusOf(error)?.code ?? 500);
 /** Whether an object cannot be created because its namespace is being deleted. */
 export const isNamespaceTerminating = (error: unknown): boolean =>

@@ -4,6 +4,7 @@ import path from "node:path";
 
 export function isProcessRunning(pid: number | undefined): boolean {
   try {
+    // Signal 0 is not delivered. It only tests whether the process exists.
     return pid !== undefined && pid > 0 && process.kill(pid, 0);
   } catch (error) {
     // the process exists, but belongs to another user

@@ -2,6 +2,9 @@ import type { Place } from "../containers/container.js";
 
 const MAX_SESSIONS = 10_000;
 
+/** The endpoint that a client used last, and when its session times out. */
+type AffinitySession = Place & { readonly expiresAt: number };
+
 /**
  * Creates a function that applies session affinity to a Service's endpoints. It moves the endpoint that the client used
  * last to the front of the list, unless the session has timed out. Source: the `recent` rules of
@@ -10,17 +13,28 @@ const MAX_SESSIONS = 10_000;
 export function createAffinity(
   now: () => number,
 ): (service: string, client: string, endpoints: readonly Place[], timeoutMs: number) => readonly Place[] {
-  const sessions = new Map<string, Place & { readonly until: number }>();
+  // Ordered from the least to the most recently used.
+  const sessions = new Map<string, AffinitySession>();
+
+  const findLastUsed = (key: string, endpoints: readonly Place[]): Place | undefined => {
+    const session = sessions.get(key);
+    const isActive = session !== undefined && session.expiresAt > now();
+    if (!isActive) return undefined;
+    return endpoints.find(({ address, port }) => address === session.address && port === session.port);
+  };
+
   return (service, client, endpoints, timeoutMs) => {
     const key = `${service} ${client}`;
-    const session = sessions.get(key);
-    const isPrevious = ({ address, port }: Place): boolean => address === session?.address && port === session.port;
-    const preferred = (session && session.until > now() && endpoints.find(isPrevious)) || endpoints[0];
-    // deleting the key first moves it to the end of the Map, so that the oldest client is dropped first
+    const preferred = findLastUsed(key, endpoints) ?? endpoints[0];
+    // A Map keeps insertion order, so deleting the session and adding it again marks it as the most recently used.
     sessions.delete(key);
     if (!preferred) return endpoints;
-    if (sessions.size === MAX_SESSIONS) sessions.delete(sessions.keys().next().value as string);
-    sessions.set(key, { ...preferred, until: now() + timeoutMs });
+
+    if (sessions.size === MAX_SESSIONS) {
+      const [oldestKey] = sessions.keys();
+      sessions.delete(oldestKey);
+    }
+    sessions.set(key, { ...preferred, expiresAt: now() + timeoutMs });
     return [preferred, ...endpoints.filter((endpoint) => endpoint !== preferred)];
   };
 }

@@ -11,13 +11,15 @@ export type StoredService = core.Service;
 export const serviceInformer = (informers: Informers): Informer<StoredService> => informers.informer(SERVICES);
 export const sliceInformer = (informers: Informers): Informer<EndpointSlice> => informers.informer(ENDPOINT_SLICES);
 
-/**
- * kube-proxy ignores Services that have the PROXY_NAME label, and EndpointSlices that have the HEADLESS label. Source:
- * cmd/kube-proxy/app/server.go Run.
- */
-const [PROXY_NAME, HEADLESS] = ["service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless"];
+/** kube-proxy ignores Services with this label. Source: cmd/kube-proxy/app/server.go Run. */
+const PROXY_NAME = "service.kubernetes.io/service-proxy-name";
+/** kube-proxy ignores EndpointSlices with this label. */
+const HEADLESS = "service.kubernetes.io/headless";
+
 const isLabelled = ({ metadata: { labels = {} } }: Pick<ApiObject, "metadata">, label: string): boolean =>
   Object.hasOwn(labels, label);
+
+/** Whether kube-proxy handles the Service. */
 export const isProxied = (service: Pick<ApiObject, "metadata">): boolean => !isLabelled(service, PROXY_NAME);
 
 /** The service of a slice, as `namespace/name`. */

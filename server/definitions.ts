@@ -38,11 +38,14 @@ export function serveDefinitions(
     const { strategy, webhook } = spec?.conversion ?? {};
     return strategy === "Webhook" && webhook ? createWebhookConversion(webhook) : undefined;
   };
+
+  /** Registers, replaces or removes the kinds of one CRD. `entry` is undefined if the CRD was deleted. */
   const sync = (key: string, entry: KeyValue | undefined): void => {
     const previous = served.get(key);
     const definition = entry && decodeEntry(entry, customResourceDefinition);
     const shouldServe = definition !== undefined && isServed(definition);
     if (previous && shouldServe && definesSameKinds(previous.definition, definition)) return;
+
     const removed = previous?.kinds ?? [];
     // A CRD may replace its own earlier kinds, but no other existing kind, such as a built-in one.
     const canRegister = (kind: Kind): boolean => {
@@ -52,10 +55,12 @@ export function serveDefinitions(
       return existing === undefined || removed.includes(existing);
     };
     const added = shouldServe ? kindsOf(definition, conversionOf(definition)).filter(canRegister) : [];
+
     if (shouldServe) served.set(key, { definition, kinds: added });
     else served.delete(key);
     if (added.length + removed.length > 0) catalogue.change({ added, removed });
   };
+
   const prefix = storagePrefix(customResourceDefinition);
   const { entries, revision } = store.list(prefix);
   for (const entry of entries) sync(entry.key, entry);

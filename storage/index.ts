@@ -28,7 +28,7 @@ export interface StoreOptions extends LiveOptions, Pick<OpenOptions, "onLost" | 
    * crash cannot.
    */
   readonly fsync?: boolean;
-  /** The SQLite driver for a file. Default: the first of `candidates` that works. */
+  /** The SQLite driver for a file. Default: the first available one (see sqlite/driver.ts). */
   readonly sqlite?: SqliteDriver;
   /**
    * How much recent history is kept in memory, for watches that start slightly in the past. Older history is read from
@@ -94,7 +94,8 @@ export const claimStore = (file: string, sqlite: SqliteDriver = driver()): (() =
 /** Whether a process has the store open. Changes no file. */
 export function isStoreLocked(file: string, sqlite?: SqliteDriver): boolean {
   try {
-    claimStore(file, sqlite)();
+    const release = claimStore(file, sqlite);
+    release();
     return false;
   } catch (error) {
     if (hasStorageCode(error, "locked")) return true;

@@ -8,7 +8,8 @@ export function* listPages(
   prefix: string,
   size: number,
 ): Generator<readonly KeyValue[], void> {
-  for (let from: string | undefined = prefix; from !== undefined; ) {
+  let from: string | undefined = prefix;
+  while (from !== undefined) {
     const entries: readonly KeyValue[] = store.list(prefix, { from, limit: size }).entries;
     // Appending NUL gives the smallest key after the last one.
     from = entries.length === size ? `${entries[size - 1].key}\0` : undefined;

@@ -1,6 +1,6 @@
 import type { PendingWrite } from "./batch.js";
 
-/** The maximum number of writes in one commit, so that it does not block the event loop for long. */
+/** The maximum number of urgent writes in one commit, so that the commit does not block the event loop for long. */
 const MAX_URGENT_WRITES = 512;
 /** The maximum number of background writes in one commit. This many delay a client's request by a few milliseconds. */
 const MAX_BACKGROUND_WRITES = 48;
@@ -27,7 +27,8 @@ export class WriteQueue {
   }
 
   add(write: PendingWrite, canWait: boolean): void {
-    (canWait ? this.#background : this.#urgent).push({ write, sequence: this.#arrived++ });
+    const queue = canWait ? this.#background : this.#urgent;
+    queue.push({ write, sequence: this.#arrived++ });
   }
 
   /** Removes and returns the writes for the next commit, in the order of their arrival. */

@@ -5,23 +5,33 @@ export interface Actions {
   /** Shows the details of an object; undefined closes them. */
   select(key: string | undefined): void;
   showNamespace(namespace: string): void;
+
   /** Shows the cluster at a past time, or live if `moment` is undefined. */
   goTo(moment: number | undefined): void;
   play(): void;
   pause(): void;
   setSpeed(speed: number): void;
+
   /** Streams a container's log. Returns a function that stops the stream. */
   followLog(request: LogRequest): () => void;
   queryDns(name: string, from: string, type: string): void;
+
+  /** Runs the checks of the lab's current step. */
   check(): void;
+  /** Shows the step's next hint. */
   hint(): void;
+  /** Shows the step's solution. */
   solution(): void;
+  /** Goes to the next step. */
   next(): void;
   /** Goes to a task of an exam, counted from 1. */
   goToTask(number: number): void;
+  /** Restarts the current step. */
   reset(): void;
+  /** Ends an exam. */
   finish(): void;
   setLanguage(language: string): void;
+
   /** Renders the terminal of tab `id` inside `container`. Returns a function that closes the terminal. */
   openTerminal(id: number, container: HTMLElement): () => void;
   /** Adds a tab with a new shell, and puts the commands at its prompt without running them. */

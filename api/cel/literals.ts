@@ -13,6 +13,7 @@ const SIMPLE_ESCAPES: Readonly<Record<string, string>> = {
   v: "\v",
 };
 
+/** Whether a number is a valid code point, and not a UTF-16 surrogate. */
 const isUnicodeScalar = (code: number): boolean => code <= 0x10ffff && !(code >= 0xd800 && code <= 0xdfff);
 
 /** Decodes an escape sequence, given without its backslash. Returns the value or an error. */
@@ -22,10 +23,19 @@ function unescapeOne(sequence: string, isBytes: boolean): string | { readonly er
   if (SIMPLE_ESCAPES[char] !== undefined) return SIMPLE_ESCAPES[char];
   if ("\\'\"`?".includes(char)) return char;
   if ((char === "u" || char === "U") && isBytes) return { error: "unable to unescape string" };
-  const code = /[xXuU]/.test(char) ? Number.parseInt(sequence.slice(1), 16) : Number.parseInt(sequence, 8);
+  const isHex = /[xXuU]/.test(char);
+  const code = isHex ? Number.parseInt(sequence.slice(1), 16) : Number.parseInt(sequence, 8);
   if (!isBytes && !isUnicodeScalar(code)) return { error: "invalid unicode code point" };
   // This also works for bytes literals, which are represented as strings with one character (0 to 255) per byte.
   return String.fromCodePoint(code);
+}
+
+/** Captures a backslash followed by a hex byte, a 4- or 8-digit code point, an octal byte, or any one character. */
+const ESCAPE_SEQUENCE = /(\\(?:[xX][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-3][0-7]{2}|[\s\S]?))/u;
+
+function stripQuotes(quoted: string): string {
+  const isTripleQuoted = /^("""|''')/.test(quoted) && quoted.length >= 6;
+  return isTripleQuoted ? quoted.slice(3, -3) : quoted.slice(1, -1);
 }
 
 /** Decodes a string literal, given with its quotes and prefix. A bytes literal yields one character per byte. */
@@ -33,23 +43,20 @@ export function decodeTextLiteral(
   literal: string,
   isBytes: boolean,
 ): { readonly value: string } | { readonly error: string } {
-  let text = literal.replace(/\r\n?/g, "\n");
-  const isRaw = /^[rR]/.test(text);
-  if (isRaw) text = text.slice(1);
-  text = /^("""|''')/.test(text) && text.length >= 6 ? text.slice(3, -3) : text.slice(1, -1);
+  const normalized = literal.replace(/\r\n?/g, "\n");
+  const isRaw = /^[rR]/.test(normalized);
+  const text = stripQuotes(isRaw ? normalized.slice(1) : normalized);
   const encode = (s: string): string => (isBytes ? Buffer.from(s, "utf8").toString("latin1") : s);
   if (isRaw || !text.includes("\\")) return { value: encode(text) };
-  let error: string | undefined;
+
+  let value = "";
   // The capture group puts the escape sequences at the odd indexes, between pieces of plain text.
-  const parts = text.split(/(\\(?:[xX][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-3][0-7]{2}|[\s\S]?))/u);
-  const value = parts.map((part, i) => {
-    if (i % 2 === 0) return encode(part);
-    const unescaped = unescapeOne(part.slice(1), isBytes);
-    if (typeof unescaped === "string") return unescaped;
-    error ??= unescaped.error;
-    return "";
-  });
-  return error === undefined ? { value: value.join("") } : { error };
+  for (const [i, part] of text.split(ESCAPE_SEQUENCE).entries()) {
+    const decoded = i % 2 === 1 ? unescapeOne(part.slice(1), isBytes) : encode(part);
+    if (typeof decoded !== "string") return { error: decoded.error };
+    value += decoded;
+  }
+  return { value };
 }
 
 const INT64_LIMIT = 2n ** 63n;

@@ -1,7 +1,7 @@
 /**
  * Holds an expression's source text and collects its errors. As in cel-go, each error is printed with its source line
  * and a caret under its position. Positions count code points. Source: cel-go common/source.go, common/error.go,
- * common/errors.go. Positions count code points.
+ * common/errors.go.
  */
 
 /** An error in an expression. `line` and `column` are -1 if it has no position. */
@@ -15,8 +15,11 @@ interface Issue {
 export const MAX_REPORTED = 100;
 const MAX_SNIPPET_BYTES = 16384;
 
+const FULL_WIDTH_DOT = "\uff0e";
+const FULL_WIDTH_CARET = "\uff3e";
+
 /**
- * Whether a character is non-ASCII. The marker line has a full-width dot (U+FF0E) or caret (U+FF3E) below such a
+ * Whether a character is non-ASCII. The line that points at an error has a full-width dot or caret below such a
  * character.
  */
 const isWide = (char: string | undefined): boolean => char !== undefined && (char.codePointAt(0) ?? 0) >= 0x80;
@@ -38,7 +41,8 @@ export class CelSource {
   }
 
   slice(start: number, end: number): string {
-    return this.chars.length === this.text.length ? this.text.slice(start, end) : this.chars.slice(start, end).join("");
+    const hasSurrogatePairs = this.chars.length !== this.text.length;
+    return hasSurrogatePairs ? this.chars.slice(start, end).join("") : this.text.slice(start, end);
   }
 
   drop(start: number, end: number): void {
@@ -87,10 +91,12 @@ export class CelSource {
     const head = `ERROR: <input>:${issue.line}:${issue.column + 1}: ${issue.message}`;
     const snippet = this.snippet(issue.line);
     if (snippet === undefined || Buffer.byteLength(snippet) > MAX_SNIPPET_BYTES) return head;
+
     const chars = Array.from(snippet);
-    let caret = "";
-    for (let i = 0; i < issue.column && i < chars.length; i++) caret += isWide(chars[i]) ? "\uff0e" : ".";
-    return `${head}\n | ${snippet.replaceAll("\t", " ")}\n | ${caret}${isWide(chars[Math.max(issue.column, 0)]) ? "\uff3e" : "^"}`;
+    let dots = "";
+    for (let i = 0; i < issue.column && i < chars.length; i++) dots += isWide(chars[i]) ? FULL_WIDTH_DOT : ".";
+    const caret = isWide(chars[Math.max(issue.column, 0)]) ? FULL_WIDTH_CARET : "^";
+    return `${head}\n | ${snippet.replaceAll("\t", " ")}\n | ${dots}${caret}`;
   }
 
   /** Formats all errors, sorted by position. */

@@ -5,6 +5,7 @@ import { type GrpcService, implement } from "./service.js";
 /** Implements `grpc.health.v1.Health`. For an unknown service, Check fails, whereas Watch reports a status. */
 export function healthService(names: readonly string[], serving: () => boolean): GrpcService {
   const statusOf = (service: string): ServingStatus => {
+    // An empty name asks about the server as a whole.
     if (service !== "" && !names.includes(service)) return ServingStatus.SERVICE_UNKNOWN;
     return serving() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
   };

@@ -23,12 +23,14 @@ type ReflectionResult = MessageInitShape<typeof ServerReflectionResponseSchema>[
 
 const withImports = (file: DescFile): DescFile[] => [file, ...file.dependencies.flatMap(withImports)];
 
+/** Lists the fully qualified names of everything that a .proto file declares. */
 const symbolsInFile = (file: FileDescriptorProto): string[] => [
   ...file.messageType.flatMap((message) => symbolsInMessage(file.package, message)),
   ...file.enumType.map(({ name }) => `${file.package}.${name}`),
-  ...file.service.flatMap(({ name, method }) =>
-    [name, ...method.map((member) => `${name}.${member.name}`)].map((member) => `${file.package}.${member}`),
-  ),
+  ...file.service.flatMap((service) => {
+    const serviceName = `${file.package}.${service.name}`;
+    return [serviceName, ...service.method.map(({ name }) => `${serviceName}.${name}`)];
+  }),
 ];
 
 function symbolsInMessage(outer: string, { name, field, enumType, nestedType }: DescriptorProto): string[] {
@@ -58,6 +60,7 @@ export function reflectionServices(services: readonly DescService[]): GrpcServic
     file_google_protobuf_timestamp,
     ...services.flatMap(({ file }) => withImports(file)),
   ].map(({ proto }) => proto);
+
   const respond = ({ messageRequest: request }: ServerReflectionRequest): ReflectionResult => {
     switch (request.case) {
       case "listServices":
@@ -76,6 +79,7 @@ export function reflectionServices(services: readonly DescService[]): GrpcServic
         return failure(status.NOT_FOUND, "there are no extensions");
     }
   };
+
   const handlers: GrpcHandlers<typeof ServerReflection> = {
     serverReflectionInfo(call) {
       call.on("data", (request: ServerReflectionRequest) =>

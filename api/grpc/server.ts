@@ -30,21 +30,17 @@ function createServer({ services, serving }: GrpcOptions): Server {
   const server = new Server();
   const descriptors = [...services.map(({ descriptor }) => descriptor), Health, ...REFLECTION_SERVICES];
   const names = descriptors.map(({ typeName }) => typeName);
-  for (const { descriptor, handlers } of [
-    ...services,
-    healthService(names, serving),
-    ...reflectionServices(descriptors),
-  ])
-    server.addService(serviceDefinition(descriptor), handlers);
+  const allServices = [...services, healthService(names, serving), ...reflectionServices(descriptors)];
+  for (const { descriptor, handlers } of allServices) server.addService(serviceDefinition(descriptor), handlers);
   return server;
 }
 
 function createCredentials({ tls }: GrpcOptions): ServerCredentials {
   if (!tls) return ServerCredentials.createInsecure();
   const keyPairs = [{ cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) }];
-  return tls.callers === undefined
-    ? ServerCredentials.createSsl(null, keyPairs)
-    : ServerCredentials.createSsl(Buffer.from(tls.callers), keyPairs, true);
+  if (tls.callers === undefined) return ServerCredentials.createSsl(null, keyPairs);
+  const checkClientCertificate = true;
+  return ServerCredentials.createSsl(Buffer.from(tls.callers), keyPairs, checkClientCertificate);
 }
 
 /** Listens on a port (0 picks a free one). Rejects if the port is in use. */

@@ -15,8 +15,10 @@ function pluralOf(singular: string): string {
 
 /** Derives a built-in kind's resource names and schema from its apiVersion and kind. */
 export function builtInKind(apiVersion: string, kind: string): KindNames {
-  const [version, group = ""] = apiVersion.split("/").reverse() as [string, string?];
+  const [group, version] = apiVersion.includes("/") ? apiVersion.split("/") : ["", apiVersion];
   const singular = kind.toLowerCase();
-  const schema = builtIn(`io.k8s.api.${group.split(".")[0] || "core"}.${version}.${kind}`);
+  // Schema names use only the first label of the group, such as `networking` for `networking.k8s.io`.
+  const schemaGroup = group.split(".")[0] || "core";
+  const schema = builtIn(`io.k8s.api.${schemaGroup}.${version}.${kind}`);
   return { group, version, kind, resource: pluralOf(singular), singular, schema };
 }

@@ -2,10 +2,12 @@
 import { goFloat } from "./go-fmt.js";
 
 export class Histogram {
+  /** The number of observations in each bucket. Unlike in the output, these counts are not cumulative. */
   readonly #counts: number[];
   #sum = 0;
   #count = 0;
 
+  /** `bounds` are the buckets' inclusive upper limits, in ascending order. */
   constructor(readonly bounds: readonly number[]) {
     this.#counts = new Array<number>(bounds.length).fill(0);
   }
@@ -67,9 +69,9 @@ export const labelText = (labels: MetricLabels): string =>
 function formatSample(name: string, { labels = {}, value, time }: MetricSample): string[] {
   const formattedLabels = labelText(labels);
   if (value instanceof Histogram) return value.lines(name, formattedLabels);
-  return [
-    `${name}${formattedLabels && `{${formattedLabels}}`} ${goFloat(value)}${time === undefined ? "" : ` ${time}`}`,
-  ];
+  const labelBlock = formattedLabels && `{${formattedLabels}}`;
+  const timeSuffix = time === undefined ? "" : ` ${time}`;
+  return [`${name}${labelBlock} ${goFloat(value)}${timeSuffix}`];
 }
 
 /** Formats metric families in name order, omitting families without samples. */

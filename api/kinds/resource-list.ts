@@ -83,10 +83,11 @@ export const withoutZeros = (list: ResourceList): ResourceList =>
 export function equalLists(a: SomeList, b: SomeList): boolean {
   const left = sortedAmounts(a);
   const right = sortedAmounts(b);
-  return (
-    left.length === right.length &&
-    left.every(([name, amount], i) => right[i]?.[0] === name && compareQuantity(amount, right[i][1]) === 0)
-  );
+  if (left.length !== right.length) return false;
+  return left.every(([name, amount], i) => {
+    const [otherName, otherAmount] = right[i];
+    return name === otherName && compareQuantity(amount, otherAmount) === 0;
+  });
 }
 
 /** Returns the names in both lists for which `list` exceeds `bounds`. */

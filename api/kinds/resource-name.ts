@@ -14,6 +14,7 @@ export function kindNamed<K extends NamedKind>(kinds: readonly K[], text: string
     name !== "" && (kind.resource === name || kind.singular === name || (kind.shortNames ?? []).includes(name));
   const exactMatch = kinds.find((kind) => hasName(kind, word));
   if (exactMatch || !word.includes(".")) return exactMatch;
+
   // The text is either `name.version.group` or `name.group`. Try them in that order.
   const [name, second, ...rest] = word.split(".");
   const group = [second, ...rest].join(".");

@@ -25,6 +25,7 @@ export function isRetiredKindVersion(
   apiVersion: string,
 ): boolean {
   if (!RETIRED.has(apiVersion)) return false;
-  const from = internalPackage(apiVersion.split("/")[0]);
-  return kind !== "" && (from === internalPackage(group) || from === "extensions");
+  const retiredPackage = internalPackage(apiVersion.split("/")[0]);
+  // The former `extensions` group held kinds that now belong to several other groups.
+  return kind !== "" && (retiredPackage === internalPackage(group) || retiredPackage === "extensions");
 }

@@ -30,12 +30,16 @@ export function validateReviewType(
 ): string | undefined {
   if (!isObject(response))
     return `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(response)} into Go value of type ${HEADER}`;
+
   const { kind = "", apiVersion = "" } = response as { kind?: string; apiVersion?: string };
+  const conversionError = (from: string): string =>
+    `converting (${from}) to (${version}.${review}): unknown conversion`;
+  if (kind === "Status" && apiVersion === "v1") return conversionError("v1.Status");
+
+  // A missing kind or apiVersion defaults to the expected one.
   const isReview = kind === "" || kind === review;
   const actualVersion = apiVersion === "" ? version : REVIEW_VERSIONS.find((item) => apiVersion === `${group}/${item}`);
-  const isStatus = kind === "Status" && apiVersion === "v1";
-  if (isStatus || (isReview && actualVersion !== undefined && actualVersion !== version))
-    return `converting (${isStatus ? "v1.Status" : `${actualVersion}.${review}`}) to (${version}.${review}): unknown conversion`;
-  if (isReview && actualVersion !== undefined) return undefined;
-  return `no kind ${quote(kind)} is registered for version ${quote(apiVersion)} in scheme "pkg/runtime/scheme.go:111"`;
+  if (!isReview || actualVersion === undefined)
+    return `no kind ${quote(kind)} is registered for version ${quote(apiVersion)} in scheme "pkg/runtime/scheme.go:111"`;
+  return actualVersion === version ? undefined : conversionError(`${actualVersion}.${review}`);
 }

@@ -8,32 +8,38 @@ type VersionOverrides = Pick<Kind, "group" | "version" | "schema"> &
   Partial<Pick<Kind, "defaults" | "deprecated" | "conversionFault" | "hiddenAnnotations">>;
 
 /**
- * Derives the Kind for another served version. Upstream runs strategies, validation and printing on one internal
- * version, so these hooks convert to the storage version first, and errors use its field names.
+ * Wraps a hook that modifies an object. The wrapper converts the object to the storage version, runs the hook, and
+ * writes the result back in place.
  */
-export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): Kind {
-  const { kind: stored, toStored, fromStored } = storedAs;
-  /**
-   * Wraps a mutating hook: converts the object to the storage version, edits it, and writes the result back in place.
-   */
-  const viaStoredVersion =
-    (edit: (object: ApiObject, old: ApiObject, ctx: PrepareContext) => void) =>
-    (object: ApiObject, old: ApiObject, ctx: PrepareContext): void => {
-      const converted = toStored(object);
-      edit(converted, toStored(old), ctx);
-      overwriteObject(object, fromStored(converted));
-    };
-  const adaptSubresource = (subresource: ViewSubresource): ViewSubresource => ({
+const viaStoredVersion =
+  ({ toStored, fromStored }: StoredAs, edit: (object: ApiObject, old: ApiObject, ctx: PrepareContext) => void) =>
+  (object: ApiObject, old: ApiObject, ctx: PrepareContext): void => {
+    const converted = toStored(object);
+    edit(converted, toStored(old), ctx);
+    overwriteObject(object, fromStored(converted));
+  };
+
+function adaptSubresource(subresource: ViewSubresource, storedAs: StoredAs): ViewSubresource {
+  const { toStored } = storedAs;
+  return {
     name: subresource.name,
     verbs: subresource.verbs,
-    prepareForUpdate: viaStoredVersion((object, old, ctx) => subresource.prepareForUpdate(object, old, ctx)),
+    prepareForUpdate: viaStoredVersion(storedAs, (object, old, ctx) => subresource.prepareForUpdate(object, old, ctx)),
     validateUpdate: (object, old, release) => subresource.validateUpdate(toStored(object), toStored(old), release),
     tableless: subresource.tableless,
     resetFields: subresource.resetFields,
     warningsOnUpdate:
       subresource.warningsOnUpdate &&
       ((object, old) => subresource.warningsOnUpdate?.(toStored(object), toStored(old)) ?? []),
-  });
+  };
+}
+
+/**
+ * Derives the Kind for another served version. Upstream runs strategies, validation and printing on one internal
+ * version, so these hooks convert to the storage version first, and errors use its field names.
+ */
+export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): Kind {
+  const { kind: stored, toStored, fromStored } = storedAs;
   const {
     prepareForCreate,
     prepareForUpdate,
@@ -47,25 +53,29 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
   } = stored;
   return {
     ...stored,
+    // These fields are specific to a version, so they are not inherited.
     defaults: undefined,
     deprecated: undefined,
     conversionFault: undefined,
     hiddenAnnotations: undefined,
     ...overrides,
     storedAs,
-    // A create has no old object, so `object` is also passed as the unused `old`.
     prepareForCreate:
       prepareForCreate &&
-      ((object, ctx) => viaStoredVersion((converted) => prepareForCreate(converted, ctx))(object, object, ctx)),
-    prepareForUpdate: prepareForUpdate && viaStoredVersion(prepareForUpdate),
+      ((object, ctx) => {
+        const converted = toStored(object);
+        prepareForCreate(converted, ctx);
+        overwriteObject(object, fromStored(converted));
+      }),
+    prepareForUpdate: prepareForUpdate && viaStoredVersion(storedAs, prepareForUpdate),
     validate: validate && ((object, release) => validate(toStored(object), release)),
     validateUpdate:
       validateUpdate && ((object, old, release) => validateUpdate(toStored(object), toStored(old), release)),
     warnings: warnings && ((object, old, release) => warnings(toStored(object), old && toStored(old), release)),
     generation:
       typeof generation === "function" ? (object, old) => generation(toStored(object), toStored(old)) : generation,
-    status: typeof status === "object" ? adaptSubresource(status) : status,
-    views: stored.views?.map(adaptSubresource),
+    status: typeof status === "object" ? adaptSubresource(status, storedAs) : status,
+    views: stored.views?.map((view) => adaptSubresource(view, storedAs)),
     selectable:
       selectable &&
       Object.fromEntries(

@@ -31,7 +31,7 @@ export function keepStatus<T extends SpecAndStatus>(object: T, old: T): void {
   else object.status = old.status;
 }
 
-/** The reset fields of a status subresource that cannot write metadata. */
+/** The paths of the fields that a status subresource resets to their stored values, if it may not write metadata. */
 export const SPEC_AND_METADATA = [["spec"], ["metadata"]] as const;
 
 /** Options for a status subresource that ignores metadata changes. */

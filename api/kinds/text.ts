@@ -32,10 +32,9 @@ export function textOfFile(bytes: Uint8Array, file: string): string {
   try {
     return decodeText(bytes, true);
   } catch {
-    // Count the lines up to the first replacement character.
-    const line = decodeText(bytes)
-      .split("\ufffd", 1)[0]
-      .split(/\r\n?|\n/).length;
+    // Lenient decoding replaces invalid bytes with U+FFFD, which locates the first of them.
+    const [validStart] = decodeText(bytes).split("\ufffd", 1);
+    const line = validStart.split(/\r\n?|\n/).length;
     throw new Error(
       `${file}, line ${line}: this is not valid ${encodingOf(bytes).toUpperCase()}. Save the file as UTF-8`,
     );

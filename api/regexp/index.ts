@@ -11,22 +11,23 @@ export { RegExpError } from "./syntax.js";
 
 /** Compiled patterns. The cache is bounded, and cleared when full. */
 const cache = new Map<string, RegExpMachine>();
+/** The total size of the cached programs. */
 let cacheSize = 0;
 const MAX_CACHE_SIZE = 200_000;
 
 /** Compiles a pattern, or returns it from the cache. Throws RegExpError with Go's message. */
 export function goRegExp(pattern: string): RegExpMachine {
-  let machine = cache.get(pattern);
-  if (!machine) {
-    machine = new RegExpMachine(compileProgram(parseRegExp(pattern)));
-    if (cacheSize + machine.size > MAX_CACHE_SIZE) {
-      cache.clear();
-      cacheSize = 0;
-    }
-    if (machine.size > MAX_CACHE_SIZE) return machine;
-    cacheSize += machine.size;
-    cache.set(pattern, machine);
+  const cached = cache.get(pattern);
+  if (cached) return cached;
+
+  const machine = new RegExpMachine(compileProgram(parseRegExp(pattern)));
+  if (cacheSize + machine.size > MAX_CACHE_SIZE) {
+    cache.clear();
+    cacheSize = 0;
   }
+  if (machine.size > MAX_CACHE_SIZE) return machine;
+  cacheSize += machine.size;
+  cache.set(pattern, machine);
   return machine;
 }
 

@@ -18,25 +18,34 @@ interface StorageObjects {
   readonly classes: readonly StorageClass[];
 }
 
+function describeAvailableClasses(classes: readonly StorageClass[]): string {
+  if (classes.length === 0) return "there are none";
+  const names = classes.map(
+    (storageClass) => `${storageClass.metadata.name}${isDefaultClass(storageClass) ? " (default)" : ""}`,
+  );
+  return `there ${names.length === 1 ? "is" : "are"} ${names.join(", ")}`;
+}
+
 /**
- * Returns a message for each missing StorageClass, listing the existing classes. A class name that a PersistentVolume uses counts as existing, because claims can bind to that volume without a StorageClass object.
+ * Returns a message for each missing StorageClass, listing the existing classes. A class name that a PersistentVolume
+ * uses counts as existing, because claims can bind to that volume without a StorageClass object.
  */
 export function missingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
+  // An empty class name requests no class, so it is never missing.
   const existing = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);
+
   // For each class name, a description of the first claim or StatefulSet that requests it.
   const requesterByClass = new Map<string, string>();
   const record = (claim: PersistentVolumeClaim, requester: string): void => {
     if (!requesterByClass.has(classOf(claim))) requesterByClass.set(classOf(claim), requester);
   };
   for (const claim of claims) record(claim, `claim ${claim.metadata.namespace}/${claim.metadata.name}`);
-  for (const { metadata, spec } of sets)
+  for (const { metadata, spec } of sets) {
     for (const template of spec?.volumeClaimTemplates ?? [])
       record(template, `StatefulSet ${metadata.namespace}/${metadata.name}`);
-  const names = classes.map(
-    (storageClass) => `${storageClass.metadata.name}${isDefaultClass(storageClass) ? " (default)" : ""}`,
-  );
-  const available =
-    names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${names.join(", ")}`;
+  }
+
+  const available = describeAvailableClasses(classes);
   return [...requesterByClass]
     .filter(([name]) => !existing.has(name))
     .map(

@@ -41,6 +41,15 @@ async function doQuery(name: string, type: string, flags: QueryFlags, command: C
   if (result.answers.length === 0) process.exitCode = 1;
 }
 
+const LABEL_WIDTH = 9;
+
+/** Puts a label before the first line, and indents the other lines to match. */
+const labeledLines = (label: string, lines: readonly string[]): string[] =>
+  lines.map((line, i) => {
+    const margin = i === 0 ? label : "";
+    return `${dim(margin.padEnd(LABEL_WIDTH))}${line}`;
+  });
+
 /** Formats a query result for the terminal. */
 export function formatDnsQuery({
   from,
@@ -51,17 +60,13 @@ export function formatDnsQuery({
   rule,
   objects,
 }: DnsQueryResult): readonly string[] {
-  const title = (text: string): string => dim(text.padEnd(9));
-  const labeledLines = (name: string, list: readonly string[]): string[] =>
-    list.map((line, i) => `${title(i === 0 ? name : "")}${line}`);
   const outcome = ({ rcode, records }: DnsQueryResult["tried"][number]): string => {
     if (records > 0) return `${records} record${records === 1 ? "" : "s"}`;
     return rcode === "NOERROR" ? "nothing of this type" : rcode;
   };
+  const source = from.pod ? `pod ${from.namespace}/${from.pod}` : `namespace ${from.namespace}`;
   return [
-    ...labeledLines("from", [
-      `${from.pod ? `pod ${from.namespace}/${from.pod}` : `namespace ${from.namespace}`}, ndots:${from.ndots}`,
-    ]),
+    ...labeledLines("from", [`${source}, ndots:${from.ndots}`]),
     ...labeledLines("search", [from.search.join(" ") || "none"]),
     ...labeledLines(
       "tried",

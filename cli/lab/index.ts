@@ -27,32 +27,62 @@ const sessionCommand = (
     },
   );
 
+const listCommand = (): Command =>
+  new Command("list")
+    .description("list the available labs")
+    .addOption(languageOption())
+    .option("--json", "print the list as JSON")
+    .action(async ({ language, json }: StartFlags & ListFlags) => (await loadActions()).listLabs(language, json));
+
+const startCommand = (): Command =>
+  new Command("start")
+    .description("start a cluster and a shell for a lab. Exit with Ctrl-D, and run it again to resume")
+    .argument("<lab>", "a name from `mockube lab list`, or a lab folder")
+    .argument("[command...]", "command to run instead of your shell; put it after --")
+    .option("--again", "discard your progress and start over")
+    .option("--state <dir>", "state folder of the lab (default: a folder in ~/.mockube/labs)")
+    .addOption(
+      new Option("--page-port <port>", "port of the web UI (default: 6480, or a free port)").argParser(
+        integerParser(65535),
+      ),
+    )
+    .addOption(languageOption())
+    .action(async (name: string, argv: string[], flags: StartFlags, self: Command) =>
+      (await loadActions()).startLab(name, argv, {
+        ...flags,
+        isLanguageChosen: self.getOptionValueSource("language") === "cli",
+      }),
+    );
+
+const stepCommand = (): Command =>
+  addTargetFlags(
+    new Command("step").description("go to any task of an exam").argument("<number>", "task number"),
+  ).action(async (task: string, flags: TargetFlags, self: Command) => {
+    const { connectToLab, step } = await loadActions();
+    await step(await connectToLab(flags, self), { number: Number(task) });
+  });
+
+const newLabCommand = (): Command =>
+  new Command("new")
+    .description("for authors: create a small lab to use as a template")
+    .argument("<folder>", "folder to create; it must not exist")
+    .action(async (folder: string) => (await loadActions()).newLab(folder));
+
+const testCommand = (): Command =>
+  new Command("test")
+    .description(
+      "for authors: run every step of labs, alone and as in a class. Each check must fail before the solution and after near misses, and pass after correct answers",
+    )
+    .argument("[lab...]", "lab names or folders (default: all built-in labs)")
+    .option("--solutions", "test only the solutions, not alternative answers, near misses or half-finished steps")
+    .option("--no-class", "do not test under the conditions of a class")
+    .action(async (names: string[], flags: LabTestFlags) => (await import("./test.js")).testLabs(names, flags));
+
 export function labCommand(): Command {
   const command = new Command("lab").description("learn Kubernetes offline, with self-checking exercises");
   const all = [
-    new Command("list")
-      .description("list the available labs")
-      .addOption(languageOption())
-      .option("--json", "print the list as JSON")
-      .action(async ({ language, json }: StartFlags & ListFlags) => (await loadActions()).listLabs(language, json)),
-    new Command("start")
-      .description("start a cluster and a shell for a lab. Exit with Ctrl-D, and run it again to resume")
-      .argument("<lab>", "a name from `mockube lab list`, or a lab folder")
-      .argument("[command...]", "command to run instead of your shell; put it after --")
-      .option("--again", "discard your progress and start over")
-      .option("--state <dir>", "state folder of the lab (default: a folder in ~/.mockube/labs)")
-      .addOption(
-        new Option("--page-port <port>", "port of the web UI (default: 6480, or a free port)").argParser(
-          integerParser(65535),
-        ),
-      )
-      .addOption(languageOption())
-      .action(async (name: string, argv: string[], flags: StartFlags, self: Command) =>
-        (await loadActions()).startLab(name, argv, {
-          ...flags,
-          isLanguageChosen: self.getOptionValueSource("language") === "cli",
-        }),
-      ),
+    listCommand(),
+    startCommand(),
     sessionCommand("check", "check the current step, and show what is missing"),
     sessionCommand("hint", "show a hint; repeat for more"),
     sessionCommand("solution", "show the commands that solve the step"),
@@ -61,25 +91,10 @@ export function labCommand(): Command {
       "if the current step is not done, let mockube solve it",
     ),
     sessionCommand("reset", "reset the cluster to the start of the step"),
-    addTargetFlags(
-      new Command("step").description("go to any task of an exam").argument("<number>", "task number"),
-    ).action(async (task: string, flags: TargetFlags, self: Command) => {
-      const { connectToLab, step } = await loadActions();
-      await step(await connectToLab(flags, self), { number: Number(task) });
-    }),
+    stepCommand(),
     sessionCommand("finish", "finish an exam and show your score"),
-    new Command("new")
-      .description("for authors: create a small lab to use as a template")
-      .argument("<folder>", "folder to create; it must not exist")
-      .action(async (folder: string) => (await loadActions()).newLab(folder)),
-    new Command("test")
-      .description(
-        "for authors: run every step of labs, alone and as in a class. Each check must fail before the solution and after near misses, and pass after correct answers",
-      )
-      .argument("[lab...]", "lab names or folders (default: all built-in labs)")
-      .option("--solutions", "test only the solutions, not alternative answers, near misses or half-finished steps")
-      .option("--no-class", "do not test under the conditions of a class")
-      .action(async (names: string[], flags: LabTestFlags) => (await import("./test.js")).testLabs(names, flags)),
+    newLabCommand(),
+    testCommand(),
   ];
   for (const subcommand of all) command.addCommand(subcommand);
   return command.addHelpText("after", EXAMPLES);

@@ -33,6 +33,7 @@ export async function startLab(name: string, command: readonly string[], flags: 
     if (running.isNew) print("", ...renderMarkdown(inLanguage(lab, flags.language).intro));
     print(...(await progressText(lab, progress)), "", `mockube ui: ${running.pageUrl}`);
     if (!(await findProgram("kubectl"))) warn(phrasesFor(progress).noKubectl);
+
     const { words, env } = command.length > 0 ? { words: command, env: running.env } : running.shell;
     process.exitCode = await runInTerminal(words, env, progress.desk);
   } finally {

@@ -7,10 +7,13 @@ const WIDE =
 /** Returns a string's width in terminal columns. Backticks do not count, because they are not printed. */
 export const widthOf = (word: string): number => word.replaceAll("`", "").length + (word.match(WIDE)?.length ?? 0);
 
+/** Matches a word. A code span in backticks is part of one word, even if it contains spaces. */
+const WORD = /(?:`[^`]*`|[^\s`])+/g;
+
 /** Wraps a line at `width`. Code spans are never split, so that they can be pasted. */
 export function wrap(line: string, width: number): readonly string[] {
   if (widthOf(line) <= width) return [line];
-  const [first = "", ...words] = line.match(/(?:`[^`]*`|[^\s`])+/g) ?? [];
+  const [first = "", ...words] = line.match(WORD) ?? [];
   const lines: string[] = [];
   let current = first;
   for (const word of words) {

@@ -15,6 +15,10 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
   let isIdleCheckScheduled = false;
   const deferred = new Set<Deferred>();
   let isReleaseScheduled = false;
+
+  // Each deferred task has called `begin`, and so accounts for one unit of `count`.
+  const hasOtherWork = (): boolean => count > deferred.size;
+
   // Wakes the waiters if the count is still zero one event loop turn later. The delay lets informer handlers and
   // promises start follow-up work.
   const scheduleIdleCheck = (): void => {
@@ -28,15 +32,15 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       for (const resolve of wake) resolve();
     });
   };
-  // Runs the deferred tasks once no other work remains. Each deferred task has called `begin` and so holds one count:
-  // `count > deferred.size` means that other work is still running.
+
+  // Runs the deferred tasks once no other work remains.
   const releaseDeferred = (): void => {
-    if (isReleaseScheduled || deferred.size === 0 || count > deferred.size) return;
+    if (isReleaseScheduled || deferred.size === 0 || hasOtherWork()) return;
     isReleaseScheduled = true;
     // wait one event loop turn, so that pending handlers and promises can start their work
     setImmediate(() => {
       isReleaseScheduled = false;
-      if (count > deferred.size) return;
+      if (hasOtherWork()) return;
       const due = [...deferred];
       deferred.clear();
       for (const { run, timer } of due) {
@@ -45,6 +49,7 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       }
     });
   };
+
   return {
     begin() {
       count++;
@@ -56,7 +61,8 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
     },
     defer(run, withinMs) {
       const timer = setTimeout(() => {
-        if (deferred.delete(entry)) run();
+        const wasWaiting = deferred.delete(entry);
+        if (wasWaiting) run();
       }, withinMs);
       const entry: Deferred = { run, timer };
       deferred.add(entry);

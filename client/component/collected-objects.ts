@@ -18,13 +18,14 @@ export class CollectedObjects {
   add(object: CollectedObject): void {
     const key = `${object.kind}/${object.namespace}/${object.name}`;
     const times = (this.objects.get(key)?.times ?? 0) + 1;
+    // Delete the entry first, so that it moves to the end of the Map's order.
     this.objects.delete(key);
     this.objects.set(key, { ...object, times });
     const [oldest] = this.objects.keys();
     if (this.objects.size > MAX_OBJECTS) this.objects.delete(oldest);
   }
 
-  /** Returns the objects, oldest first. */
+  /** Returns the objects, oldest first. `times` counts how often an object of that name was deleted. */
   list(): (CollectedObject & { readonly times: number })[] {
     return [...this.objects.values()];
   }

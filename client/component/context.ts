@@ -9,8 +9,7 @@ import { Heartbeats } from "./heartbeats.js";
 import { createJournal, type DecisionJournal } from "./journal.js";
 import type { ActivityTracker, Clock, ControllerContext, Logger } from "./types.js";
 
-/** Creates the context that all controllers share. They also share one generator of Event names. */
-export function createControllerContext(deps: {
+interface ControllerContextDeps {
   readonly client: Client;
   readonly informers: Informers;
   readonly release?: Release;
@@ -33,7 +32,10 @@ export function createControllerContext(deps: {
   readonly whenReady?: Promise<void> | undefined;
   readonly eventNames?: EventNameGenerator;
   readonly longestRetryMs?: number;
-}): ControllerContext {
+}
+
+/** Creates the context that all controllers share. They also share one generator of Event names. */
+export function createControllerContext(deps: ControllerContextDeps): ControllerContext {
   const { client, informers, clock, log, random } = deps;
   const { isResumed, hasWriteBacklog, isInitialSync, whenReady, longestRetryMs } = deps;
   const activity = deps.activity ?? createActivity();

@@ -11,6 +11,7 @@ export type PhraseValue = string | number | undefined | Phrase;
 /** A template tag for translatable English messages. Translations are in `controllers/why/`, keyed by template. */
 export const say = (english: TemplateStringsArray, ...values: readonly PhraseValue[]): Phrase => ({ english, values });
 
+/** A template that consists of one value, with no text around it. */
 const VERBATIM_TEMPLATE = ["", ""];
 
 /** Wraps a string that is never translated, such as a name or an API server message. */
@@ -23,16 +24,15 @@ export const joinPhrases = ([first, ...others]: readonly Phrase[]): Phrase =>
 const isPhrase = (value: PhraseValue): value is Phrase => typeof value === "object";
 
 /** Whether two values are equal. Phrases from the same call site share their `english` array. */
-export const phraseValuesEqual = (a: PhraseValue, b: PhraseValue): boolean =>
-  a === b ||
-  (isPhrase(a) &&
-    isPhrase(b) &&
-    a.english === b.english &&
-    a.values.every((value, i) => phraseValuesEqual(value, b.values[i])));
+export function phraseValuesEqual(a: PhraseValue, b: PhraseValue): boolean {
+  if (!isPhrase(a) || !isPhrase(b)) return a === b;
+  if (a === b) return true;
+  return a.english === b.english && a.values.every((value, i) => phraseValuesEqual(value, b.values[i]));
+}
 
 /** Renders a phrase in English. */
 export const inEnglish = ({ english, values }: Phrase): string =>
   english.map((text, i) => (i === 0 ? text : `${formatPhraseValue(values[i - 1], inEnglish)}${text}`)).join("");
 
-export const formatPhraseValue = (value: PhraseValue, say: (phrase: Phrase) => string): string =>
-  isPhrase(value) ? say(value) : String(value);
+export const formatPhraseValue = (value: PhraseValue, render: (phrase: Phrase) => string): string =>
+  isPhrase(value) ? render(value) : String(value);

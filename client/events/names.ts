@@ -15,9 +15,11 @@ export function createEventNameGenerator(): EventNameGenerator {
   let last = 0n;
   return (objectName, now) => {
     const ns = BigInt(Math.trunc(now)) * 1_000_000n;
+    // Use a later time than for the previous name, even if the clock has not advanced.
     last = ns > last ? ns : last + 1n;
     const name = `${objectName}.${last.toString(16)}`;
-    return isDNS1123Subdomain(name).length === 0 ? name : uuid();
+    const isValidName = isDNS1123Subdomain(name).length === 0;
+    return isValidName ? name : uuid();
   };
 }
 

@@ -52,8 +52,9 @@ export function withClaimStatus(
   change: Partial<PersistentVolumeClaimStatus>,
 ): PersistentVolumeClaim {
   const status = { ...claim.status, ...change };
-  for (const field of ["conditions", "allocatedResources", "allocatedResourceStatuses"] as const)
+  for (const field of ["conditions", "allocatedResources", "allocatedResourceStatuses"] as const) {
     if (!status[field] || Object.keys(status[field]).length === 0) delete status[field];
+  }
   return { ...claim, status };
 }
 

@@ -13,6 +13,7 @@ export interface ConfigReference {
   readonly isOptional: boolean;
 }
 
+/** The fields that the various kinds of references to a Secret or ConfigMap may have. */
 interface ConfigSource {
   readonly name?: string;
   readonly secretName?: string;
@@ -35,6 +36,7 @@ export function configReferences(spec: PodSpec): ConfigReference[] {
     const keys = source.key ? [source.key] : (source.items ?? []).map(({ key }) => key);
     references.push({ kind, name, keys, field, volume, isOptional: source.optional === true });
   };
+
   for (const { name, secret, configMap, projected } of spec.volumes ?? []) {
     add("Secret", secret, `volumes[${name}].secret`, name);
     add("ConfigMap", configMap, `volumes[${name}].configMap`, name);
@@ -43,6 +45,7 @@ export function configReferences(spec: PodSpec): ConfigReference[] {
       add("ConfigMap", source.configMap, `volumes[${name}].projected.sources[${i}].configMap`, name);
     }
   }
+
   for (const [{ env = [], envFrom = [] }, field] of containersWithFields(spec)) {
     for (const [i, { secretRef, configMapRef }] of envFrom.entries()) {
       add("Secret", secretRef, `${field}.envFrom[${i}].secretRef`);

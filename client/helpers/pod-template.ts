@@ -1,6 +1,10 @@
 import { cloneJson } from "../../api/machinery/exact.js";
 import type { ApiObject, Gvk, OwnerReference, Pod, PodTemplateSpec } from "../api.js";
 
+const MAX_NAME_LENGTH = 253;
+/** Matches the start of a DNS subdomain. Unlike a complete name, it may end in a dash. */
+const NAME_PREFIX = /^[a-z0-9]([-a-z0-9.]*[-a-z0-9])?$/;
+
 /** Builds a controller owner reference, like metav1.NewControllerRef. */
 export const controllerRef = (owner: ApiObject, gvk: Gvk): OwnerReference => ({
   apiVersion: gvk.apiVersion,
@@ -21,7 +25,7 @@ export const controllerOf = (object: ApiObject): OwnerReference | undefined =>
  */
 function podPrefix(name: string): string {
   const prefix = `${name}-`;
-  return prefix.length <= 253 && /^[a-z0-9]([-a-z0-9.]*[-a-z0-9])?$/.test(prefix) ? prefix : name;
+  return prefix.length <= MAX_NAME_LENGTH && NAME_PREFIX.test(prefix) ? prefix : name;
 }
 
 /**

@@ -30,8 +30,8 @@ export async function loadKubeconfigs(files: readonly string[]): Promise<MergedK
     result.status === "rejected" ? [result.reason as NodeJS.ErrnoException] : [],
   );
   const broken = failed.filter(({ code }) => code !== "ENOENT");
-  if (broken.length > 0)
-    throw broken.length === 1 ? broken[0] : new KubeconfigError(`[${broken.map(({ message }) => message).join(", ")}]`);
+  if (broken.length === 1) throw broken[0];
+  if (broken.length > 1) throw new KubeconfigError(`[${broken.map(({ message }) => message).join(", ")}]`);
   if (failed.length === files.length) throw failed[0] ?? new KubeconfigError("no kubeconfig was specified");
   return merge(results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])));
 }
@@ -50,7 +50,8 @@ function merge(configs: readonly Kubeconfig[]): MergedKubeconfig {
 async function loadKubeconfig(file: string): Promise<Kubeconfig> {
   const text = decodeText(await readFile(file));
   try {
-    return resolveLocalPaths(decodeKubeconfig((await yamlToJson(text)).value), path.dirname(path.resolve(file)));
+    const { value } = await yamlToJson(text);
+    return resolveLocalPaths(decodeKubeconfig(value), path.dirname(path.resolve(file)));
   } catch (error) {
     throw new KubeconfigError(`error loading config file "${file}": ${(error as Error).message}`);
   }

@@ -24,14 +24,12 @@ export function refreshServer(
   for (const context of contexts) {
     const ownerStateFolder = readOwnerExtension(context)?.state;
     if (ownerStateFolder === undefined || !isSameFolder(ownerStateFolder, stateFolder)) continue;
+
     const name = String(itemFields(context, "context").cluster);
     const fields = itemFields(findByName(clusters, name), "cluster");
-    if (
-      fields["certificate-authority-data"] !== ca ||
-      fields.server === server ||
-      !ownHosts.includes(hostOf(fields.server))
-    )
-      continue;
+    const hasOurCa = fields["certificate-authority-data"] === ca;
+    const isOutdated = hasOurCa && fields.server !== server && ownHosts.includes(hostOf(fields.server));
+    if (!isOutdated) continue;
     document.setServer(name, server);
     isChanged = true;
   }

@@ -21,6 +21,7 @@ export function putUser(
   const { cluster } = itemFields(findByName(contexts, current), "context");
   if (typeof cluster !== "string") throw new KubeconfigError("it has no current context");
   const context = contextName(user.name, cluster);
+  // The user entry gets the same name as its context.
   document.put("users", context, "user", userFields(user));
   document.put("contexts", context, "context", { cluster, user: context, ...(namespace ? { namespace } : {}) });
   return { text: document.text(), context };

@@ -23,8 +23,10 @@ export async function isServed(
   const get = <T>(path: string): Promise<T> => send<T>({ method: "GET", path, ref, ...options });
   if (group) {
     const { groups } = await get<DiscoveredGroups>("/apis");
-    if (!groups?.some(({ name, versions }) => name === group && versions.some((entry) => entry.version === version)))
-      return false;
+    const hasGroupVersion = groups?.some(
+      ({ name, versions }) => name === group && versions.some((entry) => entry.version === version),
+    );
+    if (!hasGroupVersion) return false;
   }
   const { resources } = await get<DiscoveredResources>(group ? `/apis/${group}/${version}` : `/api/${version}`);
   return resources?.some(({ name }) => name === resource) === true;

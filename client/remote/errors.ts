@@ -6,6 +6,9 @@ import { ApiError, qualifiedResource, type Status } from "../../server/errors.js
 import { responseErrorText } from "../../server/webhooks/status.js";
 import type { ResourceRef } from "../client.js";
 
+/** How much of an unexpected response body is kept in the error's details. */
+const MAX_BODY_LENGTH = 2048;
+
 /** The request details that error messages include. */
 export interface RequestSubject {
   readonly method: string;
@@ -64,7 +67,7 @@ export function errorFromResponse(
       ...(name && { name }),
       ...(group && { group }),
       kind: resource,
-      causes: [{ reason: "UnexpectedServerResponse", message: text.slice(0, 2048).trim() }],
+      causes: [{ reason: "UnexpectedServerResponse", message: text.slice(0, MAX_BODY_LENGTH).trim() }],
       ...(retryAfter && { retryAfterSeconds: retryAfter }),
     },
     code,

@@ -46,6 +46,7 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     random,
     pause,
   };
+
   const informers = new Map<string, ReflectedInformer>();
   const getOrStartInformer = (ref: ResourceRef): ReflectedInformer => {
     const existing = informers.get(gvrKey(ref));
@@ -59,6 +60,7 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     informers.set(gvrKey(ref), informer);
     return informer;
   };
+
   return {
     informer: <T extends ApiObject>(ref: ResourceRef) => getOrStartInformer(ref).informer as unknown as Informer<T>,
     async ready(refs) {

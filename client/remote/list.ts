@@ -53,22 +53,23 @@ export async function listAll(
   const { ref, namespace, userAgent } = request;
   const fetchPage = (pageQuery: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
     send({ method: "GET", path: `${resourcePath(ref, namespace)}?${listQuery(request, pageQuery)}`, ref, userAgent });
+
   const items: ApiObject[] = [];
-  for (let continueToken = ""; ; ) {
-    const page: RemoteListPage | undefined = await fetchPage({
-      limit: String(PAGE_SIZE),
-      ...(continueToken && { continue: continueToken }),
-    }).catch((error: unknown) => {
-      if (continueToken && isExpired(error)) return undefined;
-      throw error;
-    });
-    // the continue token expired, so start again without pagination
-    if (!page) items.length = 0;
-    const { kind = "", apiVersion, metadata = {}, items: found } = page ?? (await fetchPage({}));
+  let page = await fetchPage({ limit: String(PAGE_SIZE) });
+  for (;;) {
+    const { kind = "", apiVersion, metadata = {} } = page;
     // List items of built-in kinds lack kind and apiVersion.
     const typeMeta = { kind: kind.replace(/List$/, ""), apiVersion };
-    for (const item of found ?? []) items.push(transform(item.kind ? item : { ...typeMeta, ...item }));
-    continueToken = metadata.continue ?? "";
-    if (!continueToken) return { items, resourceVersion: metadata.resourceVersion ?? "" };
+    for (const item of page.items ?? []) items.push(transform(item.kind ? item : { ...typeMeta, ...item }));
+    if (!metadata.continue) return { items, resourceVersion: metadata.resourceVersion ?? "" };
+
+    try {
+      page = await fetchPage({ limit: String(PAGE_SIZE), continue: metadata.continue });
+    } catch (error) {
+      if (!isExpired(error)) throw error;
+      // The continue token has expired, so start again without pagination.
+      items.length = 0;
+      page = await fetchPage({});
+    }
   }
 }

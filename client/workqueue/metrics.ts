@@ -9,8 +9,9 @@ interface QueueMetrics {
   adds: number;
   retries: number;
   depth: number;
-  /** How long keys waited in the queue, in seconds. `workDuration` measures their processing time. */
+  /** How long keys waited in the queue, in seconds. */
   readonly queueDuration: Histogram;
+  /** How long keys took to process, in seconds. */
   readonly workDuration: Histogram;
 }
 
@@ -29,6 +30,7 @@ export class WorkQueueMetrics {
     return metrics;
   }
 
+  /** Formats the metrics of all queues in the text format of Prometheus. */
   text(): string {
     const family = (
       name: string,

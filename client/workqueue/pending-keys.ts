@@ -32,12 +32,17 @@ export class PendingKeys {
    */
   take(mayTake: (taken: number) => boolean, work: (key: string) => unknown): void {
     let taken = 0;
-    while (taken < this.#normal.length && mayTake(taken)) work(this.#normal[taken++]);
+    while (taken < this.#normal.length && mayTake(taken)) {
+      work(this.#normal[taken]);
+      taken++;
+    }
     this.#normal.splice(0, taken);
+
     for (const key of this.#lowPriority) {
-      if (taken >= LOW_PRIORITY_BATCH || !mayTake(taken++)) return;
+      if (taken >= LOW_PRIORITY_BATCH || !mayTake(taken)) return;
       this.#lowPriority.delete(key);
       work(key);
+      taken++;
     }
   }
 

@@ -1,5 +1,5 @@
 import type { Logger } from "../../client/component/types.js";
-import { sorted } from "../../server/audit/event.js";
+import { type AuditRecord, sorted } from "../../server/audit/event.js";
 import {
   type AuditEvent,
   type AuditPolicy,
@@ -23,6 +23,17 @@ export interface AuditSettings {
   readonly policy?: string | AuditPolicy;
 }
 
+function callEventHandler(onEvent: (event: AuditEvent) => void, event: AuditRecord): void {
+  try {
+    onEvent(toAuditEvent(event));
+  } catch (error) {
+    // Rethrow the callback's error as an uncaught exception, so that it does not fail the request.
+    queueMicrotask(() => {
+      throw error;
+    });
+  }
+}
+
 /** Opens the audit log. Throws if the policy is invalid. */
 export async function openAudit(
   { onEvent, lines, policy }: AuditSettings,
@@ -30,18 +41,8 @@ export async function openAudit(
   log: Logger,
 ): Promise<AuditSink> {
   const loadedPolicy = await loadPolicy(policy, (text) => log.warn({}, text));
-  const listeners: Parameters<typeof createAuditSink>[2][number][] = [];
-  if (onEvent)
-    listeners.push((event) => {
-      try {
-        onEvent(toAuditEvent(event));
-      } catch (error) {
-        // Rethrow the callback's error as an uncaught exception, so that it does not fail the request.
-        queueMicrotask(() => {
-          throw error;
-        });
-      }
-    });
+  const listeners: ((event: AuditRecord) => void)[] = [];
+  if (onEvent) listeners.push((event) => callEventHandler(onEvent, event));
   if (lines) {
     const format = FORMATS[lines.format ?? "json"];
     listeners.push((event) => lines.write(format(event)));
@@ -60,9 +61,11 @@ export const createForkAuditLog = (
 ): AuditSink => ({
   evaluatePolicy,
   now,
-  // Keep an existing fork annotation. It means that the event comes from a fork of this fork.
-  emit: ({ tail, ...event }) =>
-    emit({ ...event, tail: { ...tail, annotations: sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations }) } }),
+  emit({ tail, ...event }) {
+    // An event from a fork of this fork already has the annotation, and keeps it.
+    const annotations = sorted({ [FORK_ANNOTATION]: url(), ...tail.annotations });
+    emit({ ...event, tail: { ...tail, annotations } });
+  },
 });
 
 async function loadPolicy(policy: AuditSettings["policy"], warn: (text: string) => void): Promise<AuditPolicy> {

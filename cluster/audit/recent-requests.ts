@@ -16,6 +16,7 @@ export class RecentRequests {
    * ends.
    */
   private readonly unfinishedSizes = new Map<AuditRecord, number>();
+  /** The number of events that were dropped to stay within the limits. */
   dropped = 0;
 
   constructor(private readonly maxEvents: number) {}
@@ -24,9 +25,14 @@ export class RecentRequests {
     const countedBytes = this.unfinishedSizes.get(event);
     if (countedBytes === undefined) {
       this.events.push(event);
+      this.bytes += bodySize(event);
       if (event.stage === "ResponseStarted") this.unfinishedSizes.set(event, bodySize(event));
-    } else this.unfinishedSizes.delete(event);
-    this.bytes += bodySize(event) - (countedBytes ?? 0);
+    } else {
+      // The request has ended. Its event is already buffered, so only update the size.
+      this.unfinishedSizes.delete(event);
+      this.bytes += bodySize(event) - countedBytes;
+    }
+
     while (this.events.length - this.oldestIndex > this.maxEvents || this.bytes > MAX_BYTES) this.dropOldest();
   }
 
@@ -36,16 +42,20 @@ export class RecentRequests {
 
   clear(): void {
     this.events = [];
-    this.oldestIndex = this.bytes = this.dropped = 0;
+    this.oldestIndex = 0;
+    this.bytes = 0;
+    this.dropped = 0;
     this.unfinishedSizes.clear();
   }
 
   private dropOldest(): void {
     const oldest = this.events[this.oldestIndex] as AuditRecord;
-    this.events[this.oldestIndex++] = undefined;
+    this.events[this.oldestIndex] = undefined;
+    this.oldestIndex++;
     this.bytes -= this.unfinishedSizes.get(oldest) ?? bodySize(oldest);
     this.unfinishedSizes.delete(oldest);
     this.dropped++;
+
     // Compact the array only when more than half of it is unused, so that dropping an event takes amortized constant
     // time.
     if (this.oldestIndex * 2 <= this.events.length) return;

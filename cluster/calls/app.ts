@@ -5,6 +5,7 @@ import type { AdminConnection } from "../../client/kubeconfig/index.js";
 /** The API server as a Node request handler. Local requests without credentials run as the administrator. */
 export type App = (request: object, response: object) => void;
 
+/** Matches 127.x.x.x, its IPv4-mapped IPv6 form, and ::1. */
 const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
 
 /** Forwards requests to the cluster's port, so that they are handled like all others. */
@@ -17,6 +18,7 @@ export function createRequestHandler({ server, ca, token }: AdminConnection): Ap
     agent ??= new https.Agent({ ca, keepAlive: true });
     const isLoopback = LOOPBACK.test(request.socket.remoteAddress ?? "");
     const headers = { ...(isLoopback ? { authorization: `Bearer ${token}` } : {}), ...request.headers };
+
     // An empty `servername` makes Node verify the certificate against the cluster's host, rather than the forwarded
     // Host header.
     const upstreamRequest = https.request(

@@ -14,10 +14,10 @@ import type { ObjectLike } from "./types.js";
 
 const DEFAULT_CONTAINER_ANNOTATION = "kubectl.kubernetes.io/default-container";
 
-/** Ranks pods by preference: ready, then running, then all others. */
+/** Ranks pods by preference, highest first: ready, then running, then all others. */
 const podRank = ({ status }: Pod): number => {
-  if (status?.conditions?.some(({ type, status: conditionStatus }) => type === "Ready" && conditionStatus === "True"))
-    return 2;
+  const isReady = status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True");
+  if (isReady) return 2;
   return status?.phase === "Running" ? 1 : 0;
 };
 
@@ -33,6 +33,7 @@ export async function resolvePod(
   const target = resolveTarget(kinds, reference, inNamespace);
   const { kind, namespace, name } = target;
   if (kind.kind === "Pod") return client.resource<Pod>(PODS).get(namespace, name);
+
   const selector = podSelectorOf(await client.resource(kind).get(namespace, name));
   if (!selector) throw badRequest(`${formatTarget(target)} has no pods`);
   const { items } = await client.resource<Pod>(PODS).list(namespace, { labelSelector: String(selector) });

@@ -14,10 +14,13 @@ export interface CallContext extends Stoppable {
   readonly client: Client;
   readonly informers: Informers;
   readonly clock: Clock;
+  /** Undefined unless the cluster's clock is advanced manually. */
   readonly time: ManualTime | undefined;
+  /** Explains what an object is waiting for, like `mockube why`. */
   readonly why: Why;
+  /** What the rules of `mockube check` need to inspect objects. */
   readonly checkContext: CheckContext;
-  /** Undefined if no kubelet runs. */
+  /** Provides the logs, exec and port forwarding of pods. Undefined if no kubelet runs. */
   readonly pods: StreamingRuntime | undefined;
   /** Functions that describe the waits in progress. */
   readonly pendingWaits: Set<() => string>;

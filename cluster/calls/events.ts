@@ -9,7 +9,7 @@ import type { NamespacedOptions, ObjectForKind, ObjectLike } from "./types.js";
 /** The type of `cluster.events`. */
 export type Events = (object?: string | ObjectLike, options?: NamespacedOptions) => Promise<ObjectForKind<"events">[]>;
 
-/** Source: kubectl's cmd/events SortableEvents. */
+/** Returns the time at which an Event last occurred. Source: kubectl's cmd/events SortableEvents. */
 const eventTimestamp = ({ series, lastTimestamp, eventTime, metadata }: Event): number =>
   Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? "");
 

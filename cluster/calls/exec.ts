@@ -46,19 +46,20 @@ export const createExecCall = (context: CallContext): Exec =>
     if (!Array.isArray(command) || command.length === 0)
       throw badRequest('exec: the command must be an array of strings: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
     if (!context.pods) throw badRequest("exec: no kubelet runs in this cluster");
+
     const { pod, target } = await findContainer(context, reference, options.namespace, options.container);
     if (!isRunning(pod, target.container))
       throw badRequest(`container ${target.container} of pod ${target.pod} is not running`);
+
     const overflow = createDeferred();
     const stdout = collectOutput(MAX_OUTPUT_BYTES, overflow.fulfill);
     const stderr = collectOutput(MAX_OUTPUT_BYTES, overflow.fulfill);
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
-    const session = await context.pods.exec(
-      target,
-      command,
-      { stdin, stdout: stdout.stream, stderr: stderr.stream },
-      undefined,
-    );
+    const streams = { stdin, stdout: stdout.stream, stderr: stderr.stream };
+    const terminalSize = undefined;
+    const session = await context.pods.exec(target, command, streams, terminalSize);
+
+    // If the output overflows before the command exits, there is no exit code.
     const code = await Promise.race([overflow.promise, session.exited]);
     if (typeof code !== "number") {
       session.end();

@@ -17,7 +17,9 @@ export type FetchCall = (input: string | URL | Request, options?: RequestInit & 
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const MAX_REDIRECTS = 20;
 const DEFAULT_PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443 };
+/** The headers to drop when a redirect changes the method to GET. */
 const BODY_HEADERS = ["content-encoding", "content-language", "content-length", "content-location", "content-type"];
+/** The headers to drop when a redirect leads to another origin. */
 const ORIGIN_HEADERS = ["authorization", "cookie", "host"];
 
 /** Returns the request that follows a redirect. Source: the Fetch Standard, HTTP-redirect fetch. */
@@ -43,16 +45,19 @@ async function followRedirects(
     const { protocol, hostname, port, href } = request.url;
     if (!(protocol in DEFAULT_PORTS)) throw new Error(`${href} must start with http:// or https://`);
     request.signal?.throwIfAborted();
-    const response = await sendRequest(
-      await dial(hostname, Number(port || DEFAULT_PORTS[protocol]), namespace),
-      request,
-    );
+    const connection = await dial(hostname, Number(port || DEFAULT_PORTS[protocol]), namespace);
+    const response = await sendRequest(connection, request);
+
     const location = response.headers.get("location");
-    if (location === null || mode === "manual" || !REDIRECT_STATUSES.includes(response.status))
+    const isFinal = location === null || mode === "manual" || !REDIRECT_STATUSES.includes(response.status);
+    if (isFinal) {
+      // These two properties are read-only, and the Response constructor cannot set them.
       return Object.defineProperties(response, {
         url: { value: href.split("#")[0] },
         redirected: { value: redirectCount > 0 },
       });
+    }
+
     await response.body?.cancel();
     if (mode === "error") throw new Error("unexpected redirect");
     request = createRedirectedRequest(request, response.status, location);

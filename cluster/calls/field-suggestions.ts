@@ -11,22 +11,25 @@ import type { TypeRef } from "../../api/kinds/schema/types.js";
  */
 const splitFieldPath = (path: string): string[] => path.replaceAll("[", ".[").split(".");
 
+/** Lists the field names at the path `parents` in a built-in type. */
 function builtInFields(struct: string, parents: readonly string[]): Iterable<string> {
   let current: TypeRef | undefined = { k: "struct", name: struct };
   for (const part of parents) {
     if (current?.k === "struct") current = fieldsOf(current.name).get(part)?.type;
-    else current = current?.k === "list" || current?.k === "map" ? current.of : undefined;
+    else if (current?.k === "list" || current?.k === "map") current = current.of;
+    else return [];
   }
   return current?.k === "struct" ? fieldsOf(current.name).keys() : [];
 }
 
+/** Lists the field names at the path `parents` in a CRD's schema. */
 function customFields(structural: Structural | undefined, parents: readonly string[]): Iterable<string> {
   let current = structural;
   for (const part of parents) {
     const { properties, additional, items } = current ?? {};
-    current = part.startsWith("[")
-      ? items
-      : (properties?.get(part) ?? (typeof additional === "object" ? additional : undefined));
+    const isListIndex = part.startsWith("[");
+    const mapValueSchema = typeof additional === "object" ? additional : undefined;
+    current = isListIndex ? items : (properties?.get(part) ?? mapValueSchema);
   }
   return current?.properties.keys() ?? [];
 }
@@ -37,11 +40,7 @@ export function withFieldSuggestion(schema: KindSchema, finding: string): string
   if (!path) return finding;
   const parts = splitFieldPath(path);
   const name = parts.pop() ?? "";
-  return (
-    finding +
-    didYouMean(
-      name,
-      schema.builtIn ? builtInFields(schema.name, parts) : customFields(schema.structural, parts),
-    ).replace(/^ /, ". ")
-  );
+  const knownFields = schema.builtIn ? builtInFields(schema.name, parts) : customFields(schema.structural, parts);
+  // The suggestion is empty or starts with a space. Put a full stop before it.
+  return finding + didYouMean(name, knownFields).replace(/^ /, ". ");
 }

@@ -8,6 +8,12 @@ const MAX_SPEC_LENGTH = 300;
 
 const hideValues = (data: object): object => Object.fromEntries(Object.keys(data).map((key) => [key, "(hidden)"]));
 
+function formatField(name: string, value: unknown): string {
+  const text = oneLine(`${name}: ${stringifyLossless(value)}`);
+  const max = name === "spec" ? MAX_SPEC_LENGTH : MAX_FIELD_LENGTH;
+  return `  ${text.length > max ? `${text.slice(0, max)} …` : text}`;
+}
+
 /**
  * Formats an object for an error message, one field per line. Secret values are hidden to keep them out of test logs.
  */
@@ -19,10 +25,6 @@ export function formatLastState({ apiVersion, kind, metadata, ...fields }: ApiOb
   const annotations = Object.keys(others).length > 0 ? others : undefined;
   const summary = { metadata: { generation, deletionTimestamp, finalizers, labels, annotations }, ...fields };
   return Object.entries(summary)
-    .map(([name, value]) => {
-      const text = oneLine(`${name}: ${stringifyLossless(isSecret && name === "data" ? hideValues(value) : value)}`);
-      const max = name === "spec" ? MAX_SPEC_LENGTH : MAX_FIELD_LENGTH;
-      return `  ${text.length > max ? `${text.slice(0, max)} …` : text}`;
-    })
+    .map(([name, value]) => formatField(name, isSecret && name === "data" ? hideValues(value) : value))
     .join("\n");
 }

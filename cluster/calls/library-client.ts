@@ -24,12 +24,10 @@ export function createLibraryClient(
   { client, rawClient, faults, externalAudit }: LibraryClientDeps,
 ): Client {
   const { name } = ADMIN;
-  // With the `calls` option, the library's calls are recorded like those of external clients.
   if (!calls) return client.as(name, AGENT);
-  return auditedClient(
-    faultInjectingClient(rawClient.as(name, AGENT), faults, name, AGENT, false),
-    externalAudit,
-    name,
-    AGENT,
-  );
+
+  // With the `calls` option, the library's calls are recorded like those of external clients.
+  const isBuiltIn = false;
+  const withFaults = faultInjectingClient(rawClient.as(name, AGENT), faults, name, AGENT, isBuiltIn);
+  return auditedClient(withFaults, externalAudit, name, AGENT);
 }

@@ -58,6 +58,7 @@ async function readLogText(log: LogStream): Promise<string> {
 
 async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
   const log = await guardCall(plane, open);
+  // `childForks` closes when the cluster begins to stop.
   const unsubscribe = plane.childForks.onClose(() => log.end());
   const decoder = new TextDecoder();
   let partialLine = "";
@@ -72,6 +73,7 @@ async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): 
     assertRunning(plane);
     if (partialLine) yield partialLine;
   } catch (error) {
+    // If the cluster is stopping, report that instead of the error that the shutdown caused.
     assertRunning(plane);
     throw error;
   } finally {

@@ -24,8 +24,9 @@ export const TIMEOUT_RULE: OptionRule = {
 /** Accepts a selector string, or a map such as `{ app: "web" }`. */
 export const SELECTOR_RULE: OptionRule = {
   expected: 'a selector: { app: "web" }, or "app=web"',
-  isValid: (value) =>
-    typeof value === "string" ||
-    (isObject(value) &&
-      Object.values(value as object).every((item) => ["string", "number", "boolean"].includes(typeof item))),
+  isValid(value) {
+    if (typeof value === "string") return true;
+    if (!isObject(value)) return false;
+    return Object.values(value as object).every((item) => ["string", "number", "boolean"].includes(typeof item));
+  },
 };

@@ -1,4 +1,4 @@
-import { SERVICES } from "../../client/api.js";
+import { type Pod, SERVICES } from "../../client/api.js";
 import { badRequest } from "../../server/errors.js";
 import type { HostAccess } from "../network/host-access/index.js";
 import { formatOptionValue, validateCallOptions } from "../options/rules.js";
@@ -33,7 +33,13 @@ async function findTargetPort(
   const { spec } = await client.resource(SERVICES).get(target.namespace, target.name);
   const servicePort = spec.ports?.find((item) => item.protocol === "TCP" && (item.port === port || item.name === port));
   if (!servicePort) throw badRequest(`${formatTarget(target)} has no TCP port ${port}`);
-  return spec.clusterIP === "None" ? servicePort.port : (servicePort.targetPort ?? servicePort.port);
+  const isHeadless = spec.clusterIP === "None";
+  return isHeadless ? servicePort.port : (servicePort.targetPort ?? servicePort.port);
+}
+
+function findNamedPort({ spec }: Pod, portName: string): number | undefined {
+  const containerPorts = [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ ports = [] }) => ports);
+  return containerPorts.find(({ name }) => name === portName)?.containerPort;
 }
 
 export const createPortForwardCall =
@@ -44,22 +50,26 @@ export const createPortForwardCall =
     if (!pods) throw badRequest("portForward: no kubelet runs in this cluster");
     const port = parsePort(givenPort);
     const target = resolveTarget(kinds, reference, options.namespace);
-    const resolvePodAndPort = async (): Promise<Parameters<typeof pods.forward>> => {
+
+    const resolvePodAndPort = async () => {
       const podPort = await findTargetPort(context, target, port);
-      const { metadata, spec, status } = await resolvePod(context, reference, target.namespace);
+      const pod = await resolvePod(context, reference, target.namespace);
+      const { metadata, status } = pod;
       const { name = "", uid = "" } = metadata;
       if (status?.phase !== "Running")
         throw badRequest(`unable to forward port because pod ${name} is not running. Current status=${status?.phase}`);
-      const containerPorts = [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ ports = [] }) => ports);
-      const portNumber =
-        typeof podPort === "number" ? podPort : containerPorts.find((item) => item.name === podPort)?.containerPort;
+      const portNumber = typeof podPort === "number" ? podPort : findNamedPort(pod, podPort);
       if (portNumber === undefined) throw badRequest(`pod ${name} has no port named ${podPort}`);
-      return [{ namespace: target.namespace, pod: name, uid }, portNumber];
+      return { podRef: { namespace: target.namespace, pod: name, uid }, portNumber };
     };
+
     // Fail now, rather than at the first connection, if the pod or port cannot be used.
     await resolvePodAndPort();
-    // each connection looks the pod up again, so that a client can reconnect after the pod was replaced
-    return listen(`${target.kind.group} ${formatTarget(target)} ${port}`, async () =>
-      pods.forward(...(await resolvePodAndPort())),
-    );
+
+    const listenerKey = `${target.kind.group} ${formatTarget(target)} ${port}`;
+    return listen(listenerKey, async () => {
+      // Each connection looks the pod up again, so that a client can reconnect after the pod was replaced.
+      const { podRef, portNumber } = await resolvePodAndPort();
+      return pods.forward(podRef, portNumber);
+    });
   };

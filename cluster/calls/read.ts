@@ -61,9 +61,13 @@ export const createListCall =
   async (kindName: string, options: ListOptions = {}): Promise<AnyObject[]> => {
     validateCallOptions("list", options, LIST_OPTION_RULES);
     const { namespace = "default", allNamespaces = false, labels, fields } = options;
+
+    // The name may be a category, such as `all`, which stands for several kinds.
     const kindsInCategory = kinds.stored.filter(({ categories = [] }) => categories.includes(kindName.toLowerCase()));
+    const kindsToList = kindsInCategory.length > 0 ? kindsInCategory : [resolveKind(kinds, kindName)];
+
     const found: AnyObject[] = [];
-    for (const kind of kindsInCategory.length > 0 ? kindsInCategory : [resolveKind(kinds, kindName)]) {
+    for (const kind of kindsToList) {
       const selection = { labelSelector: selectorText(labels), fieldSelector: selectorText(fields) };
       const { items } = await client.resource(kind).list(kind.namespaced && !allNamespaces ? namespace : "", selection);
       for (const item of items) found.push(copyWithTypeMeta(kind, item));

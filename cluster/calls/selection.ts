@@ -11,12 +11,12 @@ import type { NamespacedOptions, ObjectLike } from "./types.js";
 /** A label or field selector: `{ app: "web" }`, or text such as `"app in (web, api),!old"`. */
 export type SelectorInput = string | Readonly<Record<string, string>>;
 
-export const selectorText = (input: SelectorInput | undefined): string | undefined =>
-  typeof input === "object" && input !== null
-    ? Object.entries(input)
-        .map(([key, value]) => `${key}=${value}`)
-        .join(",")
-    : input;
+export function selectorText(input: SelectorInput | undefined): string | undefined {
+  if (typeof input !== "object" || input === null) return input;
+  return Object.entries(input)
+    .map(([key, value]) => `${key}=${value}`)
+    .join(",");
+}
 
 export interface ObjectSelection {
   readonly kind: Kind;
@@ -43,20 +43,24 @@ export function resolveSelection(
   input: string | ObjectLike,
   options: NamespacedOptions & { readonly labels?: SelectorInput },
 ): ObjectSelection {
+  // A JavaScript caller may pass null for the labels.
   const text = selectorText(options.labels) ?? undefined;
   if (text === undefined) {
     const target = resolveTarget(kinds, input, options.namespace);
     return { ...target, description: formatTarget(target), selects: ({ metadata }) => metadata.name === target.name };
   }
+
   if (typeof input !== "string" || input.includes("/"))
     throw badRequest('a name cannot be combined with labels: pass a kind, such as "pods"');
   const kind = resolveKind(kinds, input);
   const namespace = kind.namespaced ? validateNamespaceSegment(options.namespace || "default") : "";
   const selector = parseLabels(text);
+  const labelsSuffix = selector.empty ? "" : ` with labels ${selector}`;
+  const namespaceSuffix = namespace ? ` in namespace ${namespace}` : "";
   return {
     kind,
     namespace,
-    description: `${kind.resource}${selector.empty ? "" : ` with labels ${selector}`}${namespace && ` in namespace ${namespace}`}`,
+    description: `${kind.resource}${labelsSuffix}${namespaceSuffix}`,
     selects: ({ metadata }) => selector.matches(metadata.labels),
   };
 }

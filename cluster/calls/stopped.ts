@@ -2,6 +2,7 @@
 import { type ChildForks, clusterStoppedError } from "../copies/fork/child-forks.js";
 
 export interface Stoppable {
+  /** The cluster's forks. A shutdown closes them first, so their state tells whether the cluster is stopping. */
   readonly childForks: Pick<ChildForks, "isClosed" | "onClose" | "stopCause">;
 }
 
@@ -30,6 +31,7 @@ export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, gra
       else timer = setTimeout(reject, graceMs);
     });
   });
+
   try {
     return await Promise.race([call(), stopped]);
   } catch (error) {

@@ -15,11 +15,10 @@ const resourceNames = (kinds: readonly Kind[]): string[] =>
  */
 export function resolveKind(kinds: KindCatalogue, name: string): Kind {
   const kind = kindNamed(kinds.all, name);
-  if (!kind)
-    throw badRequest(
-      `the server doesn't have a resource type ${JSON.stringify(name)}${didYouMean(name, resourceNames(kinds.all)).replace(/^ /, ". ")}`,
-    );
-  return kind;
+  if (kind) return kind;
+  // The suggestion is empty or starts with a space. Put a full stop before it.
+  const suggestion = didYouMean(name, resourceNames(kinds.all)).replace(/^ /, ". ");
+  throw badRequest(`the server doesn't have a resource type ${JSON.stringify(name)}${suggestion}`);
 }
 
 /** A reference to a named object, which may not exist. */

@@ -10,6 +10,7 @@ import { explainObject } from "./reasons.js";
 import type { ObjectTarget } from "./targets.js";
 import type { Reason } from "./why.js";
 
+/** Yields the PersistentVolumeClaims that appear anywhere in a tree of reasons. */
 function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> {
   for (const { about, below } of reasons) {
     if (about.kind === "PersistentVolumeClaim") yield about;

@@ -24,6 +24,7 @@ export type AsyncWaitCheck = (object: ApiObject) => WaitVerdict | Promise<WaitVe
 export const isPromise = <T>(value: T | Promise<T>): value is Promise<T> =>
   typeof (value as Promise<T> | undefined)?.then === "function";
 
+/** The verdict of an object whose first asynchronous check is still running. */
 const UNCHECKED: WaitVerdict = { because: "" };
 
 /**
@@ -40,16 +41,22 @@ export function trackState(
   const unsatisfied = new Set<string>();
   let lastSequence = 0;
   let hasFailed = false;
+
   const record = (name: string, object: ApiObject, verdict: WaitVerdict, sequence: number): void => {
     checked.set(name, { object, verdict, sequence });
-    if (verdict === true) unsatisfied.delete(name);
-    else unsatisfied.add(name);
-    hasFailed ||= verdict !== true && verdict.never === true;
+    if (verdict === true) {
+      unsatisfied.delete(name);
+      return;
+    }
+    unsatisfied.add(name);
+    // `never` means that the object can no longer reach the goal.
+    if (verdict.never === true) hasFailed = true;
   };
   const forget = ({ metadata: { name = "" } }: ApiObject): void => {
     checked.delete(name);
     unsatisfied.delete(name);
   };
+
   return {
     observe(object) {
       if (!selects(object)) return forget(object);
@@ -57,6 +64,7 @@ export function trackState(
       const sequence = ++lastSequence;
       const verdict = check(object);
       if (!isPromise(verdict)) return record(name, object, verdict, sequence);
+
       if (!checked.has(name)) record(name, object, UNCHECKED, sequence);
       return verdict.then((resolvedVerdict) => {
         // Discard the result if the object has been forgotten, or if a newer check has been recorded.

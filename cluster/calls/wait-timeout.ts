@@ -1,6 +1,6 @@
 /**
- * This is shorter than the timeout of most test runners, so that the user sees the wait's explanation instead of the
- * runner's timeout error.
+ * The default timeout of `cluster.wait`. It is shorter than that of most test runners, so that the user sees why the
+ * wait failed instead of the runner's timeout error.
  */
 const DEFAULT_TIMEOUT_MS = 4000;
 /** A timer with a longer delay would fire at once. */

@@ -22,12 +22,21 @@ export const faultInjectingClient = (
       get isIdle() {
         return faults.isEmpty;
       },
-      intercept: ({ ref: { group, version, resource }, user }, { verb, namespace, name = "", subresource = "" }, run) =>
-        runWithFaults(
-          faults,
-          { verb, group, version, resource, subresource, namespace, name, user, own: isBuiltIn },
-          run,
-        ),
+      intercept(caller, { verb, namespace, name = "", subresource = "" }, run) {
+        const { group, version, resource } = caller.ref;
+        const target = {
+          verb,
+          group,
+          version,
+          resource,
+          subresource,
+          namespace,
+          name,
+          user: caller.user,
+          own: isBuiltIn,
+        };
+        return runWithFaults(faults, target, run);
+      },
     },
     user,
     agent,
@@ -53,5 +62,6 @@ function injectedError(fault: RequestFault, target: FaultTarget): Error | undefi
   if (fault.reset) return new Error("connection reset by peer");
   if (fault.error === undefined) return undefined;
   const error = createFaultError(fault, target);
+  // Only a "too many requests" error is not an ApiError, because the server sends it without a Status.
   return error instanceof ApiError ? error : customError(error.code, "TooManyRequests", TOO_MANY_REQUESTS_MESSAGE);
 }

@@ -30,9 +30,10 @@ export function adminCertificateAuthenticator(
   clientCas: () => ClientCaBundle,
 ): RequestAuthenticator {
   const authenticate = clientCertificateAuthenticator(clientCas, () => Date.now());
-  let raw: Buffer | undefined;
+  let adminCertificateDer: Buffer | undefined;
   return (request) => {
-    raw ??= new X509Certificate(cert).raw;
-    return getPeerCertificates(request.socket)?.[0].raw.equals(raw) ? authenticate(request) : undefined;
+    adminCertificateDer ??= new X509Certificate(cert).raw;
+    const isAdmin = getPeerCertificates(request.socket)?.[0].raw.equals(adminCertificateDer);
+    return isAdmin ? authenticate(request) : undefined;
   };
 }

@@ -18,20 +18,30 @@ const ADDRESSES = ["127.0.0.1", "::1"];
 /** The names by which containers of Docker and Podman reach the machine that they run on. */
 const CONTAINER_HOST_NAMES = ["host.docker.internal", "host.containers.internal"];
 
+/** Matches a character that cannot occur in a host name, even in an internationalized one. */
+const INVALID_HOST_CHARACTER = /[^\p{L}\p{M}\p{N}.*_-]/u;
+/** Matches dot-separated labels, with an optional leading `*.`. */
+const HOST_NAME = /^(\*\.)?[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$/;
+
+/** URL parsing gives the canonical form of an IPv6 address, in brackets. */
+const normalizeIPv6 = (address: string): string => new URL(`http://[${address}]`).hostname.slice(1, -1);
+
 /**
  * Returns the canonical form of an IP address or host name: `[::1]` and `0::1` become `::1`. Throws if it is neither.
  */
 export function normalizeHost(text: string): string {
-  // the fast path for almost all clusters
+  // Almost all clusters listen on an IPv4 address, which needs no parsing.
   if (isIPv4(text)) return text;
+
   // Remove brackets, and split off the zone of a link-local address (`fe80::1%eth0`).
   const [address, zone] = text.replace(/^\[(.*)\]$/, "$1").split("%");
-  if (isIP(address) === 6) return new URL(`http://[${address}]`).hostname.slice(1, -1) + (zone ? `%${zone}` : "");
-  // URL parsing lowercases a host name, and converts Unicode to Punycode.
-  const name =
-    URL.canParse(`http://${text}`) && !/[^\p{L}\p{M}\p{N}.*_-]/u.test(text) ? new URL(`http://${text}`).hostname : "";
-  // Accept dot-separated labels, with an optional leading `*.`.
-  if (/^(\*\.)?[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$/.test(name)) return name;
+  if (isIP(address) === 6) return normalizeIPv6(address) + (zone ? `%${zone}` : "");
+
+  if (URL.canParse(`http://${text}`) && !INVALID_HOST_CHARACTER.test(text)) {
+    // URL parsing lowercases a host name, and converts Unicode to Punycode.
+    const { hostname } = new URL(`http://${text}`);
+    if (HOST_NAME.test(hostname)) return hostname;
+  }
   throw new Error(`"${text}" is neither an IP address nor a host name`);
 }
 
@@ -54,6 +64,7 @@ export function serverNames(
   const names = [host, ...extraNames.map(normalizeHost)].filter((entry) => !isUnspecifiedAddress(entry));
   if (isUnspecifiedAddress(host)) names.push(...getHostNames(), ...CONTAINER_HOST_NAMES);
   const isAddress = (entry: string): boolean => isIP(entry) !== 0;
+  // Drop the zone of a link-local address (`fe80::1%eth0`).
   const addresses = names.filter(isAddress).map((entry) => entry.split("%")[0]);
   return {
     names: [...new Set([...NAMES, ...names.filter((entry) => !isAddress(entry))])],

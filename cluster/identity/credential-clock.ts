@@ -3,18 +3,25 @@ import { isSteady } from "../../client/clock/steady-clock.js";
 import type { Clock } from "../../client/component/types.js";
 import { isSkipping } from "../time/skipping/clock.js";
 
-const MACHINE_TIME = { now: () => systemClock.now(), fromClusterTime: () => systemClock.now() };
+interface CredentialTimeSource {
+  now(): number;
+  /** Converts a time on the cluster's clock to this clock. */
+  fromClusterTime(moment: number): number;
+}
+
+const MACHINE_TIME: CredentialTimeSource = { now: () => systemClock.now(), fromClusterTime: () => systemClock.now() };
 
 /**
  * Returns the clock for credential expiry. If the cluster's clock skips idle time, credentials would expire almost at
- * once, so real time is used instead. `fromClusterTime` converts a cluster time to the returned clock.
+ * once, so real time is used instead.
  */
-export const credentialClock = (clock: Clock): { now(): number; fromClusterTime(moment: number): number } =>
+export const credentialClock = (clock: Clock): CredentialTimeSource =>
   isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), fromClusterTime: (moment) => moment };
 
 /**
- * Returns the clock for certificate validity. TLS peers check validity on the system clock. A steady clock runs ahead
- * after the system clock is set back, so it is replaced by the system clock here.
+ * Returns the clock for certificate validity, which TLS peers check against the system clock. A steady cluster clock
+ * never goes backwards, and is therefore ahead after the system clock is set back. The system clock is used in its
+ * place.
  */
-export const certificateTime = (clock: Clock): ReturnType<typeof credentialClock> =>
+export const certificateTime = (clock: Clock): CredentialTimeSource =>
   isSteady(clock) ? MACHINE_TIME : credentialClock(clock);

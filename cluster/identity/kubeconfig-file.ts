@@ -40,8 +40,8 @@ export function lazyKubeconfigFile(text: string): () => string {
 }
 
 /**
- * Matches `current-context` as kubectl and mockube format it. If it does not match, a temporary kubeconfig is used
- * instead.
+ * Captures the value of `current-context`, as kubectl and mockube format it. For a file with other formatting, a
+ * temporary kubeconfig is used instead.
  */
 const CURRENT_CONTEXT = /^current-context: ["']?([^\s"']+)/m;
 
@@ -55,8 +55,9 @@ function pointsToServer(server: string, file: string, { context }: ContextChange
   try {
     const text = readFileSync(file, "utf8");
     // The URL must occur without a digit after it, so that port 6443 does not match 64430.
-    const [, ...suffixes] = text.split(server);
-    return CURRENT_CONTEXT.exec(text)?.[1] === context && suffixes.some((rest) => !/^\d/.test(rest));
+    const [, ...textsAfterUrl] = text.split(server);
+    const mentionsServer = textsAfterUrl.some((rest) => !/^\d/.test(rest));
+    return mentionsServer && CURRENT_CONTEXT.exec(text)?.[1] === context;
   } catch {
     return false;
   }

@@ -1,7 +1,7 @@
 import { runInThisContext } from "node:vm";
 
 /**
- * The real process object. Jest gives tests a copy: changes to its environment do not reach the programs that they
- * start, and it has no exit event.
+ * The real `process` object. Jest gives tests a copy, which has no exit event, and whose environment changes do not
+ * reach child processes.
  */
 export const realProcess = runInThisContext("process") as NodeJS.Process;

@@ -47,26 +47,30 @@ export function createNodeServers(
       const used = volume && usedBy(volume, node);
       return capacity && used !== undefined ? { capacity: quantityValue(String(capacity)), used } : undefined;
     };
+
   /** The servers by the names of their nodes. Each is created with its first connection. */
   const servers = new Map<string, KubeletServer>();
   const buildKubeletHost = (name: string): KubeletHost | undefined => {
     const node = informers().informer<Node>(NODES).get("", name);
-    if (!node) servers.delete(name);
     const podsOnNode = indexByNode(informers().informer<Pod>(PODS));
-    return (
-      node && {
-        ...sharedHost,
-        volumeUsage: volumeUsageOn(name),
-        node,
-        pods: [...podsOnNode(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
-      }
-    );
+    if (!node) {
+      // The node was deleted, so its server is no longer needed.
+      servers.delete(name);
+      return undefined;
+    }
+    return {
+      ...sharedHost,
+      volumeUsage: volumeUsageOn(name),
+      node,
+      pods: [...podsOnNode(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
+    };
   };
   const getOrCreateServer = (name: string): KubeletServer => {
     const server = servers.get(name) ?? createKubeletServer(() => buildKubeletHost(name), options);
     servers.set(name, server);
     return server;
   };
+
   return {
     findHandler(address, port) {
       if (port !== KUBELET_PORT) return undefined;
@@ -76,7 +80,8 @@ export function createNodeServers(
       if (!node || isStopped(node)) return undefined;
       return (connection) => {
         const server = getOrCreateServer(node.metadata.name ?? "");
-        if (connection.remoteAddress === API_ADDRESS) server.acceptTrusted(connection);
+        const isFromApiServer = connection.remoteAddress === API_ADDRESS;
+        if (isFromApiServer) server.acceptTrusted(connection);
         else server.accept(connection);
       };
     },

@@ -6,7 +6,10 @@ import type { DnsResponder } from "../../dns/index.js";
 import type { PodDnsOptions, PodDnsServer } from "../../dns/pod-server.js";
 import { serveDnsOverTcp } from "./pod-network.js";
 
-/** Creates the factory. `responder` provides the cluster DNS, or undefined if DNS is disabled. */
+/**
+ * Returns a function that creates a pod's DNS server. `responder` provides the cluster DNS, or undefined if DNS is
+ * disabled.
+ */
 export function createPodDnsFactory(
   responder: () => Promise<Pick<DnsResponder, "inPod"> | undefined>,
 ): NonNullable<ContainersOptions["serveNames"]> {
@@ -15,7 +18,8 @@ export function createPodDnsFactory(
    */
   const createServer = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {
-      return await (await responder())?.inPod(options);
+      const clusterDns = await responder();
+      return await clusterDns?.inPod(options);
     } catch (error) {
       if (error instanceof CorefileError) return error.message;
       throw error;

@@ -4,14 +4,19 @@ import type { Duplex } from "node:stream";
 import type { ProxyHandler, ProxyPorts } from "../../kubelet/proxy-server.js";
 import { asSocket } from "./kubelet-server.js";
 
-/** Returns a function that finds the server at an address. */
+/** Returns a function that gives the connection handler for an address and port, if kube-proxy listens there. */
 export function serveProxyPorts(
   ports: ProxyPorts,
 ): (address: string, port: number, from: string) => ((connection: Duplex) => void) | undefined {
+  // One HTTP server serves all nodes and ports, so remember the handler of each connection.
   const handlers = new WeakMap<object, ProxyHandler>();
   const server = createServer((request, response) => {
-    const result = handlers.get(request.socket)?.((request.url ?? "/").replace(/\?.*/s, ""));
-    if (!result) return void request.socket.destroy();
+    const pathWithoutQuery = (request.url ?? "/").replace(/\?.*/s, "");
+    const result = handlers.get(request.socket)?.(pathWithoutQuery);
+    if (!result) {
+      request.socket.destroy();
+      return;
+    }
     response.writeHead(result.status, result.headers).end(result.body);
   });
   return (address, port, from) => {

@@ -7,8 +7,11 @@ import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 export interface RuleImpact {
   /** The namespace of each pod that the rule evicts, or would evict if its effect were NoExecute. */
   readonly podNamespaces: readonly string[];
+  /** The number of devices in ResourceSlices that the rule selects. */
   readonly publishedDevices: number;
+  /** The number of allocated devices that the rule selects. */
   readonly allocatedDevices: number;
+  /** The number of pods evicted since the controller started. */
   readonly evictedPods: number;
 }
 
@@ -29,6 +32,7 @@ export function evictionCondition(
   });
   const podCount = podNamespaces.length;
   const namespacesText = formatCount(new Set(podNamespaces).size, "namespace", "different namespaces");
+
   if (effect === "None")
     return condition(
       "False",

@@ -7,6 +7,7 @@ export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): 
   if (!status || (status.disruptionsAllowed ?? 0) > 0 || metadata.deletionTimestamp) return [];
   const about: NamedObject = { kind: "PodDisruptionBudget", namespace: metadata.namespace, name: metadata.name ?? "" };
   const state = say`allows no evictions`;
+
   const failed = status.conditions?.find((condition) => condition.reason === "SyncFailed");
   if (failed)
     return [
@@ -18,6 +19,7 @@ export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): 
         unblocks: say`its pods belong to a scalable controller, or it specifies an absolute number of pods`,
       },
     ];
+
   const { currentHealthy = 0, desiredHealthy = 0, expectedPods = 0 } = status;
   if (expectedPods === 0)
     return [
@@ -29,6 +31,7 @@ export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): 
         unblocks: say`a matching pod is created`,
       },
     ];
+
   const rule =
     spec?.minAvailable === undefined ? `maxUnavailable ${spec?.maxUnavailable}` : `minAvailable ${spec.minAvailable}`;
   const because = say`${currentHealthy} of its ${expectedPods} pods ${currentHealthy === 1 ? "is" : "are"} healthy, and ${desiredHealthy} must be`;

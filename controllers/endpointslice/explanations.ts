@@ -8,6 +8,34 @@ import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 /** The maximum number of pods named in a message. */
 const MAX_PODS_SHOWN = 3;
 
+function isReadyEndpoint(pod: Pod, service: Service): boolean {
+  const includeTerminating = true;
+  if (!shouldPodBeInEndpoints(pod, includeTerminating)) return false;
+  if (service.spec?.publishNotReadyAddresses === true) return true;
+  return isReady(pod) && !pod.metadata.deletionTimestamp;
+}
+
+/** Explains a Service whose selector matches pods, none of which is Ready. */
+function explainUnreadyPods(
+  selected: readonly Pod[],
+  namespace: string | undefined,
+): Omit<DecisionStatement, "about" | "state"> {
+  const alive = selected.filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed");
+  const relevantPods = alive.length > 0 ? alive : selected;
+  const podNames = relevantPods.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
+  const unready =
+    relevantPods.length === 1 ? say`its only pod is not Ready` : say`none of its ${relevantPods.length} pods is Ready`;
+  const summary = alive.length > 0 ? unready : say`all its pods have terminated`;
+  const omittedSuffix =
+    relevantPods.length > MAX_PODS_SHOWN ? say` and ${relevantPods.length - MAX_PODS_SHOWN} more` : "";
+  return {
+    because: say`${summary}: ${podNames.join(", ")}${omittedSuffix}`,
+    rule: say`only pods that are Ready are endpoints`,
+    waitsFor: relevantPods.map((pod) => ({ kind: "Pod", namespace, name: pod.metadata.name ?? "" })),
+    unblocks: say`one of them is Ready`,
+  };
+}
+
 /**
  * Explains why a Service has no endpoints. `selected` are the pods that match its selector. `hasManualEndpoints` is
  * true if a client has created endpoints.
@@ -30,6 +58,7 @@ export function explainService(
         unblocks: say`its type is changed`,
       },
     ];
+
   const selector: Record<string, string> = service.spec?.selector ?? {};
   const labels = Object.entries(selector).map(([key, value]) => `${key}=${value}`);
   if (labels.length === 0) {
@@ -44,6 +73,7 @@ export function explainService(
       },
     ];
   }
+
   const selectorText = labels.join(",");
   if (selected.length === 0)
     return [
@@ -55,30 +85,7 @@ export function explainService(
         unblocks: say`a pod with these labels is created`,
       },
     ];
-  if (
-    selected.some(
-      (pod) =>
-        shouldPodBeInEndpoints(pod, true) &&
-        (service.spec?.publishNotReadyAddresses === true || (isReady(pod) && !pod.metadata.deletionTimestamp)),
-    )
-  )
-    return [];
-  const alive = selected.filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed");
-  const relevantPods = alive.length > 0 ? alive : selected;
-  const podNames = relevantPods.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
-  const unready =
-    relevantPods.length === 1 ? say`its only pod is not Ready` : say`none of its ${relevantPods.length} pods is Ready`;
-  const summary = alive.length > 0 ? unready : say`all its pods have terminated`;
-  const omittedSuffix =
-    relevantPods.length > MAX_PODS_SHOWN ? say` and ${relevantPods.length - MAX_PODS_SHOWN} more` : "";
-  return [
-    {
-      about,
-      state,
-      because: say`${summary}: ${podNames.join(", ")}${omittedSuffix}`,
-      rule: say`only pods that are Ready are endpoints`,
-      waitsFor: relevantPods.map((pod) => ({ kind: "Pod", namespace, name: pod.metadata.name ?? "" })),
-      unblocks: say`one of them is Ready`,
-    },
-  ];
+
+  if (selected.some((pod) => isReadyEndpoint(pod, service))) return [];
+  return [{ about, state, ...explainUnreadyPods(selected, namespace) }];
 }

@@ -8,6 +8,7 @@ import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
  * readiness.
  */
 export function watchZones(nodes: Informer<Node>, onChange: () => void) {
+  // The shares are wrapped in an object, so that an undefined result is cached too.
   let cached: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {
     cached ??= { shares: zoneShares(nodes.list()) };

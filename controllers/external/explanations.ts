@@ -59,11 +59,9 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
     namespace: ingress.metadata.namespace,
     name: ingress.metadata.name ?? "",
   };
-  const missingServices = [
-    ...new Set(
-      backendsOf(ingress).flatMap(({ service }) => (service && !hasService(service.name) ? [service.name] : [])),
-    ),
-  ];
+
+  const backendServices = new Set(backendsOf(ingress).flatMap(({ service }) => (service ? [service.name] : [])));
+  const missingServices = [...backendServices].filter((name) => !hasService(name));
   const statements = missingServices.map((name): DecisionStatement => {
     return {
       about,
@@ -74,6 +72,7 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
     };
   });
   if (hasAddress(ingress)) return statements;
+
   const className = ingress.spec?.ingressClassName;
   const because = say`no ingress controller runs in this cluster`;
   const unblocks = say`mockube up runs with --publish-ingress PORT, or ${manualAddressAdvice(about)}`;

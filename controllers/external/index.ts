@@ -16,10 +16,16 @@ export const createExternalAddresses = (environment: ClusterEnvironment): Contro
     const services = ctx.informers.informer(SERVICES);
     const ingresses = ctx.informers.informer(INGRESSES);
     const stop = ctx.journal.source("mockube", ({ kind, namespace = "", name }) => {
-      const service = kind === "Service" ? services.get(namespace, name) : undefined;
-      const ingress = kind === "Ingress" ? ingresses.get(namespace, name) : undefined;
-      if (service) return explainLoadBalancer(service, hasBalancers(environment));
-      return ingress ? explainIngress(ingress, (backend) => services.get(namespace, backend) !== undefined) : [];
+      if (kind === "Service") {
+        const service = services.get(namespace, name);
+        return service ? explainLoadBalancer(service, hasBalancers(environment)) : [];
+      }
+      if (kind === "Ingress") {
+        const ingress = ingresses.get(namespace, name);
+        const hasService = (serviceName: string): boolean => services.get(namespace, serviceName) !== undefined;
+        return ingress ? explainIngress(ingress, hasService) : [];
+      }
+      return [];
     });
     return { stop };
   },

@@ -33,6 +33,7 @@ export function explainLostOwner(
   const owner = `${ref.kind} ${ref.name}`;
   const wrongReference = (cause: string) => ({ cause, hasWrongReference: true });
   const isInScope = ({ metadata }: ApiObject): boolean => !metadata.namespace || metadata.namespace === namespace;
+
   const byUid = candidates.find(({ metadata }) => metadata.uid === ref.uid);
   if (byUid && !isInScope(byUid))
     return wrongReference(
@@ -41,6 +42,7 @@ export function explainLostOwner(
   if (byUid && byUid.metadata.name !== ref.name)
     return wrongReference(`its owner reference names ${owner}, but has the UID of ${ref.kind} ${byUid.metadata.name}`);
   if (byUid) return { cause: `its owner ${owner} was deleted`, hasWrongReference: false };
+
   const byName = candidates.find((candidate) => candidate.metadata.name === ref.name && isInScope(candidate));
   if (byName)
     return wrongReference(

@@ -1,4 +1,4 @@
-/** Explains to `mockube why` why a deleted object still exists. */
+/** Explains, for `mockube why`, a deleted object that still exists. */
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";
@@ -16,6 +16,41 @@ const MAX_DEPENDENTS_SHOWN = 3;
 const removeFinalizersCommand = ({ kind, namespace, name }: NamedObject): string =>
   `kubectl patch ${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ""} --type=merge -p '{"metadata":{"finalizers":null}}'`;
 
+type FinalizerExplanation = Pick<DecisionStatement, "because" | "rule" | "waitsFor" | "unblocks">;
+
+function explainForegroundDeletion(dependents: readonly NamedObject[]): FinalizerExplanation {
+  const shown = dependents.slice(0, MAX_DEPENDENTS_SHOWN);
+  const names = shown.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`);
+  const omittedSuffix =
+    dependents.length > MAX_DEPENDENTS_SHOWN ? say` and ${dependents.length - MAX_DEPENDENTS_SHOWN} more` : "";
+  const because = say`${names.join(", ")}${omittedSuffix} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
+  return {
+    because,
+    rule: `${FOREGROUND} with blockOwnerDeletion`,
+    waitsFor: shown,
+    unblocks: say`they are gone`,
+  };
+}
+
+function explainFinalizer(
+  finalizer: string,
+  about: NamedObject,
+  dependents: readonly NamedObject[],
+): FinalizerExplanation {
+  if (finalizer === FOREGROUND && dependents.length > 0) return explainForegroundDeletion(dependents);
+  if (finalizer === ORPHAN)
+    return {
+      because: say`its dependents are being orphaned`,
+      rule: ORPHAN,
+      unblocks: say`they have no owner any more`,
+    };
+  return {
+    because: say`it has the finalizer ${finalizer}`,
+    rule: "metadata.finalizers",
+    unblocks: say`its controller removes the finalizer, or you do: ${removeFinalizersCommand(about)}`,
+  };
+}
+
 /** Explains why a deleted object still exists. `dependents` are the objects that block its deletion. */
 export function explainDeletion(
   about: NamedObject,
@@ -28,40 +63,5 @@ export function explainDeletion(
   const state = say`is not gone`;
   return (object.metadata.finalizers ?? [])
     .filter((finalizer) => !EXPLAINED_FINALIZERS.has(finalizer))
-    .map((finalizer): DecisionStatement => {
-      if (finalizer === FOREGROUND && dependents.length > 0) {
-        const names = dependents
-          .slice(0, MAX_DEPENDENTS_SHOWN)
-          .map(({ kind, name }) => `${kind.toLowerCase()} ${name}`);
-        const omittedSuffix =
-          dependents.length > MAX_DEPENDENTS_SHOWN ? say` and ${dependents.length - MAX_DEPENDENTS_SHOWN} more` : "";
-        const because = say`${names.join(", ")}${omittedSuffix} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
-        return {
-          about,
-          state,
-          because,
-          rule: `${FOREGROUND} with blockOwnerDeletion`,
-          waitsFor: dependents.slice(0, MAX_DEPENDENTS_SHOWN),
-          unblocks: say`they are gone`,
-          since,
-        };
-      }
-      if (finalizer === ORPHAN)
-        return {
-          about,
-          state,
-          because: say`its dependents are being orphaned`,
-          rule: ORPHAN,
-          unblocks: say`they have no owner any more`,
-          since,
-        };
-      return {
-        about,
-        state,
-        because: say`it has the finalizer ${finalizer}`,
-        rule: "metadata.finalizers",
-        unblocks: say`its controller removes the finalizer, or you do: ${removeFinalizersCommand(about)}`,
-        since,
-      };
-    });
+    .map((finalizer) => ({ about, state, ...explainFinalizer(finalizer, about, dependents), since }));
 }

@@ -43,8 +43,9 @@ export class Graph {
   /** Lists the keys of all objects that have an owner reference. */
   all(): GraphKey[] {
     const keys = new Map<string, GraphKey>();
-    for (const dependents of this.dependents.values())
+    for (const dependents of this.dependents.values()) {
       for (const [key, graphKey] of dependents) keys.set(key, graphKey);
+    }
     return [...keys.values()];
   }
 

@@ -25,8 +25,8 @@ export const templatePatch = (template: PodTemplateSpec): object =>
 const patchTexts = new WeakMap<PodTemplateSpec, string>();
 
 /**
- * Returns `templatePatch` as JSON. The text is cached per template object, because that object is frozen and is reused
- * when its owner's status is updated.
+ * Returns the result of `templatePatch` as JSON. The text is cached per template object. Templates are frozen, and a
+ * workload keeps the same template object when only its status is updated.
  */
 export function patchText(template: PodTemplateSpec): string {
   let text = patchTexts.get(template);
@@ -53,11 +53,14 @@ export function dataText(revision: ControllerRevision): string {
   return text;
 }
 
+interface RevisionPatch {
+  spec?: { template?: PodTemplateSpec & { $patch?: string } };
+}
+
 /** Returns the pod template stored in a revision, or undefined if the revision has none. */
 export function extractTemplate(revision: ControllerRevision): PodTemplateSpec | undefined {
   const data = revision.data instanceof RawText ? JSON.parse(revision.data.text) : revision.data;
-  const template = (data as { spec?: { template?: PodTemplateSpec & { $patch?: string } } } | undefined)?.spec
-    ?.template;
+  const template = (data as RevisionPatch | undefined)?.spec?.template;
   if (!template) return undefined;
   const { $patch: _, ...rest } = template;
   return rest;

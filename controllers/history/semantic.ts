@@ -1,7 +1,9 @@
 /**
- * Compares a revision with a template by meaning. Other versions of Kubernetes serialize the same template differently:
- * before 1.34, for example, it has `creationTimestamp: null`. Source: pkg/controller/statefulset
- * setMatchesLatestExistingRevision, which decodes the revision, applies the defaults and encodes it again.
+ * Checks whether a ControllerRevision holds a pod template, ignoring differences in serialization. Kubernetes versions
+ * serialize the same template differently. For example, versions before 1.34 write `creationTimestamp: null`.
+ *
+ * Source: pkg/controller/statefulset setMatchesLatestExistingRevision, which decodes the revision, applies the defaults
+ * and encodes it again.
  */
 import { defaultPodTemplate } from "../../api/kinds/core/pod/defaults.js";
 import { mustStruct } from "../../api/kinds/schema/index.js";
@@ -30,15 +32,19 @@ function normalize(value: unknown, type: TypeRef): unknown {
     case "map":
       return Object.fromEntries(Object.entries(value as object).map(([key, item]) => [key, normalize(item, type.of)]));
     case "struct":
-      return Object.fromEntries(
-        mustStruct(type.name).fields.flatMap((field) => {
-          const fieldValue = (value as Record<string, unknown>)[field.name];
-          if (fieldValue === undefined || fieldValue === null) return [];
-          const member = normalize(fieldValue, field.type);
-          return field.pointer || !isZero(member) ? [[field.name, member]] : [];
-        }),
-      );
+      return normalizeStruct(value as Record<string, unknown>, type.name);
   }
+}
+
+function normalizeStruct(struct: Record<string, unknown>, typeName: string): Record<string, unknown> {
+  const result: Record<string, unknown> = {};
+  for (const field of mustStruct(typeName).fields) {
+    const value = struct[field.name];
+    if (value === undefined || value === null) continue;
+    const normalized = normalize(value, field.type);
+    if (field.pointer || !isZero(normalized)) result[field.name] = normalized;
+  }
+  return result;
 }
 
 /**

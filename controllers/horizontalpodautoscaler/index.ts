@@ -30,6 +30,7 @@ export const horizontalPodAutoscalerController = (
       clock: ctx.clock,
       recorder: ctx.recorder("horizontal-pod-autoscaler"),
     });
+
     const queue = createWorkQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
     const enqueue = (hpa: Autoscaler, isUrgent: boolean): void =>
       isUrgent ? queue.add(keyOf(hpa)) : queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
@@ -38,8 +39,9 @@ export const horizontalPodAutoscalerController = (
       update: (hpa, old) => enqueue(hpa, features.HPAGeneration && hpa.metadata.generation !== old.metadata.generation),
       delete: (hpa) => forget(keyOf(hpa)),
     });
-    // A change to a pod or Service may change the pods' usage. Marking the next sync as "scheduled" lets a
-    // fast-forwarding clock advance to that sync.
+
+    // A change to a pod or Service may change the pods' resource usage, which the next periodic sync will see. That
+    // sync is marked as "scheduled", so that a clock that skips idle time jumps ahead to it.
     const scheduleSyncs = (keys: readonly string[]): void => {
       for (const key of keys) queue.addAfter(key, SYNC_MS, "scheduled");
     };
@@ -47,6 +49,7 @@ export const horizontalPodAutoscalerController = (
     const unsubscribeServices = ctx.informers
       .informer(SERVICES)
       .handle({ update: ({ metadata }) => scheduleSyncs(autoscalersInNamespace(metadata.namespace)) });
+
     const stopExplaining = ctx.journal.source(
       "horizontal-pod-autoscaler",
       explainKind("HorizontalPodAutoscaler", autoscalers, explainAutoscaler),

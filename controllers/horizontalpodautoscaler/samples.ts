@@ -30,9 +30,8 @@ export type Samples = ReadonlyMap<string, AutoscalerSample>;
 export function extractSamples(metrics: readonly PodMetrics[], resource: string, container: string): Samples {
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {
-    const amounts = (container ? containers.filter(({ name }) => name === container) : containers).map(({ usage }) =>
-      amountOf(usage, resource),
-    );
+    const selected = container ? containers.filter(({ name }) => name === container) : containers;
+    const amounts = selected.map(({ usage }) => amountOf(usage, resource));
     if (amounts.length === 0 || amounts.includes(undefined)) continue;
     const value = amounts.reduce((sum, amount) => sum + quantityMilliValue(amount as string), 0);
     samples.set(metadata.name ?? "", { value, at: Date.parse(timestamp), window: parseDuration(window) });
@@ -40,19 +39,20 @@ export function extractSamples(metrics: readonly PodMetrics[], resource: string,
   return samples;
 }
 
+function hasPodLevelRequests(pod: Pod): boolean {
+  const resources = Object.keys(pod.spec?.resources?.requests ?? {});
+  return resources.some((name) => name === "cpu" || name === "memory" || name.startsWith("hugepages-"));
+}
+
+/** Returns a container's request for a resource, or the whole pod's if `container` is empty. */
 function computePodRequest(pod: Pod, resource: string, container: string): number {
   const { name = "" } = pod.metadata;
-  const podLevelRequests = Object.keys(pod.spec?.resources?.requests ?? {});
-  if (
-    container === "" &&
-    podLevelRequests.some(
-      (resourceName) => resourceName === "cpu" || resourceName === "memory" || resourceName.startsWith("hugepages-"),
-    )
-  ) {
+  if (container === "" && hasPodLevelRequests(pod)) {
     const request = amountOf(podRequirements(pod, "requests"), resource);
     if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${name}`);
     return quantityMilliValue(request);
   }
+
   const containers = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? []).filter(isSidecar)];
   const selected = container ? containers.filter((candidate) => candidate.name === container) : containers;
   if (container && selected.length === 0) throw new Error(`container ${container} not found in Pod ${name}`);

@@ -1,16 +1,19 @@
 /**
- * Computes the backoff before failed pods are replaced. Source: pkg/controller/job/backoff_utils.go. Times in
- * milliseconds.
+ * Computes the backoff before failed pods are replaced. All times are in milliseconds. Source:
+ * pkg/controller/job/backoff_utils.go.
  */
 import type { Pod } from "../../client/api.js";
 import { allIndexFailures, finishTime } from "./pods.js";
 
 const INITIAL_BACKOFF_MS = 10_000;
 const MAX_BACKOFF_MS = 600_000;
+/** Keeps the exponent small. The backoff reaches its maximum after fewer doublings than this. */
+const MAX_DOUBLINGS = 20;
 
 /** A job's failures since its last success. */
 export interface BackoffRecord {
   readonly failures: number;
+  /** When the last failed pod finished. */
   readonly lastFailure?: number;
 }
 
@@ -18,28 +21,31 @@ export const NO_FAILURES: BackoffRecord = { failures: 0 };
 
 /** Updates the record with newly finished pods. A success resets the failure count. */
 export function nextRecord(record: BackoffRecord, succeeded: readonly Pod[], failed: readonly Pod[]): BackoffRecord {
-  const failures = failed.map(finishTime).sort((a, b) => a - b);
-  if (succeeded.length === 0)
-    return failures.length === 0
-      ? record
-      : { failures: record.failures + failures.length, lastFailure: failures.at(-1) as number };
+  const failureTimes = failed.map(finishTime).sort((a, b) => a - b);
+  const lastFailure = failureTimes.at(-1);
+  if (succeeded.length === 0) {
+    if (failureTimes.length === 0) return record;
+    return { failures: record.failures + failureTimes.length, lastFailure };
+  }
+
   const lastSuccess = Math.max(...succeeded.map(finishTime));
-  const failuresSinceSuccess = failures.filter((at) => at > lastSuccess);
-  return failuresSinceSuccess.length === 0
-    ? NO_FAILURES
-    : { failures: failuresSinceSuccess.length, lastFailure: failuresSinceSuccess.at(-1) as number };
+  const sinceSuccess = failureTimes.filter((time) => time > lastSuccess);
+  if (sinceSuccess.length === 0) return NO_FAILURES;
+  return { failures: sinceSuccess.length, lastFailure: sinceSuccess.at(-1) };
 }
 
 /** The remaining backoff. It starts at 10 s and doubles with each failure, up to 10 min. */
 export function remainingTime({ failures, lastFailure }: BackoffRecord, now: number): number {
   if (failures === 0 || lastFailure === undefined) return 0;
-  const doublings = Math.min(failures - 1, 20);
+  const doublings = Math.min(failures - 1, MAX_DOUBLINGS);
   const backoffMs = Math.min(INITIAL_BACKOFF_MS * 2 ** doublings, MAX_BACKOFF_MS);
   return Math.max(0, backoffMs - (now - lastFailure));
 }
 
-/** The remaining backoff for one index, given its last failed pod. */
-export const remainingTimeOfIndex = (lastFailedPod: Pod | undefined, now: number): number =>
-  lastFailedPod
-    ? remainingTime({ failures: allIndexFailures(lastFailedPod) + 1, lastFailure: finishTime(lastFailedPod) }, now)
-    : 0;
+/** The remaining backoff for one completion index, given its last failed pod. */
+export function remainingTimeOfIndex(lastFailedPod: Pod | undefined, now: number): number {
+  if (!lastFailedPod) return 0;
+  // The pod's annotations count only the failures of earlier pods, so add the pod's own failure.
+  const failures = allIndexFailures(lastFailedPod) + 1;
+  return remainingTime({ failures, lastFailure: finishTime(lastFailedPod) }, now);
+}

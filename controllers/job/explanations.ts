@@ -1,9 +1,9 @@
-/** Explains to `mockube why` what a Job is waiting for. */
+/** Explains, for `mockube why`, what a Job is waiting for. */
 import type { Job } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { errorMessage } from "../../client/errors.js";
-import { adviceForRejectedWrite, formatNameList, podRef } from "../runtime/explanations.js";
+import { adviceForRejectedWrite, formatNameList, MAX_NAMES_SHOWN, podRef } from "../runtime/explanations.js";
 import { findCondition } from "./plan.js";
 import type { Survey } from "./survey.js";
 
@@ -45,6 +45,7 @@ export function explainRunningJob(
     spec.completions === undefined
       ? say`is not complete`
       : say`has ${survey.succeeded} of ${spec.completions} completions`;
+
   if (failure !== undefined)
     return [{ about, state, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
   if (spec.suspend)
@@ -64,6 +65,7 @@ export function explainRunningJob(
       },
     ];
   }
+
   if (survey.active.length === 0) return [];
   const names = formatNameList(survey.active.map((pod) => pod.metadata.name));
   const isSingle = survey.active.length === 1;
@@ -73,7 +75,7 @@ export function explainRunningJob(
       state,
       because: say`${names} ${isSingle ? "has" : "have"} not finished`,
       rule: `parallelism ${spec.parallelism ?? 1}`,
-      waitsFor: survey.active.slice(0, 3).map(podRef),
+      waitsFor: survey.active.slice(0, MAX_NAMES_SHOWN).map(podRef),
       unblocks: isSingle ? say`it succeeds` : say`they succeed`,
     },
   ];

@@ -1,9 +1,15 @@
 import type { IndexInterval } from "../../api/kinds/batch/job/indexes.js";
+
+/** Both ends of an interval are inclusive. */
+const firstOf = (interval: IndexInterval): number => interval[0];
+const lastOf = (interval: IndexInterval): number => interval[1];
+
+const parseIntegerOrNaN = (text: string): number => (/^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN);
+
 /**
  * A set of completion indexes, stored as sorted intervals and formatted like `0,2-5`. Source:
  * pkg/controller/job/indexed_job_utils.go orderedIntervals.
  */
-
 export class Indexes {
   private constructor(private readonly intervals: readonly IndexInterval[]) {}
 
@@ -18,15 +24,15 @@ export class Indexes {
   static parse(text: string | undefined, completions: number): Indexes {
     const intervals: IndexInterval[] = [];
     for (const part of text ? text.split(",") : []) {
-      const limits = part.split("-").map((limit) => (/^[+-]?\d+$/.test(limit) ? Number(limit) : Number.NaN));
-      const [first = Number.NaN, last = first] = limits;
+      const [first = Number.NaN, last = first] = part.split("-").map(parseIntegerOrNaN);
       if (Number.isNaN(first)) continue;
       if (first >= completions) break;
       if (Number.isNaN(last)) continue;
+
       const end = Math.min(last, completions - 1);
       const previous = intervals.at(-1);
       // Merge with the previous interval if the two are adjacent.
-      if (previous && previous[1] === first - 1) intervals[intervals.length - 1] = [previous[0], end];
+      if (previous && lastOf(previous) === first - 1) intervals[intervals.length - 1] = [firstOf(previous), end];
       else intervals.push([first, end]);
     }
     return new Indexes(intervals);
@@ -42,21 +48,23 @@ export class Indexes {
     let high = this.intervals.length;
     while (high > low) {
       const middle = (low + high) >> 1;
-      if (this.intervals[middle][1] >= index) high = middle;
+      if (lastOf(this.intervals[middle]) >= index) high = middle;
       else low = middle + 1;
     }
     const found = this.intervals[low];
-    return found !== undefined && found[0] <= index;
+    return found !== undefined && firstOf(found) <= index;
   }
 
   union(other: Indexes): Indexes {
-    const intervals: IndexInterval[] = [];
-    for (const [first, last] of [...this.intervals, ...other.intervals].sort((a, b) => a[0] - b[0])) {
-      const previous = intervals.at(-1);
-      if (!previous || first > previous[1] + 1) intervals.push([first, last]);
-      else if (previous[1] < last) intervals[intervals.length - 1] = [previous[0], last];
+    const sorted = [...this.intervals, ...other.intervals].sort((a, b) => firstOf(a) - firstOf(b));
+    const merged: IndexInterval[] = [];
+    for (const [first, last] of sorted) {
+      const previous = merged.at(-1);
+      const touchesPrevious = previous !== undefined && first <= lastOf(previous) + 1;
+      if (!touchesPrevious) merged.push([first, last]);
+      else if (last > lastOf(previous)) merged[merged.length - 1] = [firstOf(previous), last];
     }
-    return new Indexes(intervals);
+    return new Indexes(merged);
   }
 
   /** How many indexes are in both sets. */
@@ -81,7 +89,11 @@ export class Indexes {
     let candidate = 0;
     // Collect the gap before each interval. A sentinel interval at `completions` closes the last gap.
     for (const [first, last] of [...this.intervals, [completions, completions] as IndexInterval]) {
-      for (; candidate < Math.min(first, completions) && result.length < count; candidate++) result.push(candidate);
+      const gapEnd = Math.min(first, completions);
+      while (candidate < gapEnd && result.length < count) {
+        result.push(candidate);
+        candidate++;
+      }
       candidate = Math.max(candidate, last + 1);
     }
     return result;

@@ -38,11 +38,10 @@ function withIndexVariable<T extends Container>(container: T): T {
  * that index, if any.
  */
 function failureCountAnnotations(job: Job, replacedPod: Pod | undefined): Record<string, string> {
-  const countsTowardLimit = replacedPod
-    ? matchPodFailurePolicy(job.spec.podFailurePolicy, replacedPod).countsTowardLimit
-    : false;
-  const failures = replacedPod ? indexFailures(replacedPod) + (countsTowardLimit ? 1 : 0) : 0;
-  const ignored = replacedPod ? ignoredIndexFailures(replacedPod) + (countsTowardLimit ? 0 : 1) : 0;
+  if (!replacedPod) return { [FAILURE_COUNT]: "0" };
+  const { countsTowardLimit } = matchPodFailurePolicy(job.spec.podFailurePolicy, replacedPod);
+  const failures = indexFailures(replacedPod) + (countsTowardLimit ? 1 : 0);
+  const ignored = ignoredIndexFailures(replacedPod) + (countsTowardLimit ? 0 : 1);
   return { [FAILURE_COUNT]: String(failures), ...(ignored > 0 ? { [IGNORED_FAILURE_COUNT]: String(ignored) } : {}) };
 }
 
@@ -55,6 +54,7 @@ export function buildJobPod(job: Job, index?: number, replacedPod?: Pod): Pod {
   const { metadata } = pod;
   if (!metadata.finalizers?.includes(FINALIZER)) metadata.finalizers = [...(metadata.finalizers ?? []), FINALIZER];
   if (index === undefined) return pod;
+
   metadata.generateName = generateName(job, index);
   metadata.labels = { ...metadata.labels, [COMPLETION_INDEX]: String(index) };
   metadata.annotations = {
@@ -62,6 +62,7 @@ export function buildJobPod(job: Job, index?: number, replacedPod?: Pod): Pod {
     [COMPLETION_INDEX]: String(index),
     ...(job.spec.backoffLimitPerIndex === undefined ? {} : failureCountAnnotations(job, replacedPod)),
   };
+
   const { initContainers, containers } = pod.spec;
   pod.spec = {
     ...pod.spec,

@@ -7,6 +7,7 @@ import type {
   PodFailurePolicyOnExitCodesRequirement,
   PodFailurePolicyRule,
   SuccessPolicy,
+  SuccessPolicyRule,
 } from "../../api/kinds/schema/api/batch.v1.js";
 import type { ContainerStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";
@@ -17,6 +18,7 @@ interface FailureVerdict {
   readonly failsJob?: string;
   /** Whether the failure counts for the backoff limits. */
   readonly countsTowardLimit: boolean;
+  /** Whether the pod's completion index fails without further retries. */
   readonly failsIndex: boolean;
 }
 
@@ -26,10 +28,12 @@ const COUNTED: FailureVerdict = { countsTowardLimit: true, failsIndex: false };
 function matchExitCodes(pod: Pod, rule: PodFailurePolicyOnExitCodesRequirement): ContainerStatus | undefined {
   const matches = (status: ContainerStatus): boolean => {
     const code = status.state?.terminated?.exitCode;
-    if (!code || (rule.containerName !== undefined && rule.containerName !== status.name)) return false;
-    const listed = rule.values?.includes(code) ?? false;
-    if (rule.operator === "In") return listed;
-    return rule.operator === "NotIn" ? !listed : false;
+    // Containers that are still running, or that exited with code 0, never match.
+    if (!code) return false;
+    if (rule.containerName !== undefined && rule.containerName !== status.name) return false;
+    const isListed = rule.values?.includes(code) ?? false;
+    if (rule.operator === "In") return isListed;
+    return rule.operator === "NotIn" && !isListed;
   };
   return pod.status?.containerStatuses?.find(matches) ?? pod.status?.initContainerStatuses?.find(matches);
 }
@@ -69,6 +73,17 @@ export function matchPodFailurePolicy(policy: PodFailurePolicy | undefined, pod:
   return COUNTED;
 }
 
+function isSuccessRuleMet(rule: SuccessPolicyRule, completions: number, succeeded: Indexes): boolean {
+  const reachesRequiredCount = (count: number): boolean =>
+    rule.succeededCount !== undefined && count >= rule.succeededCount;
+  if (rule.succeededIndexes === undefined) return reachesRequiredCount(succeeded.total);
+
+  const wanted = Indexes.parse(rule.succeededIndexes, completions);
+  if (wanted.total === 0) return false;
+  const matchedCount = wanted.overlap(succeeded);
+  return matchedCount === wanted.total || reachesRequiredCount(matchedCount);
+}
+
 /** The message of the first success rule that is met. */
 export function matchSuccessPolicy(
   policy: SuccessPolicy | undefined,
@@ -77,15 +92,7 @@ export function matchSuccessPolicy(
 ): string | undefined {
   if (succeeded.total === 0) return undefined;
   for (const [i, rule] of (policy?.rules ?? []).entries()) {
-    const { succeededCount: requiredCount } = rule;
-    let isMet: boolean;
-    if (rule.succeededIndexes !== undefined) {
-      const wanted = Indexes.parse(rule.succeededIndexes, completions);
-      if (wanted.total === 0) continue;
-      const matchedCount = wanted.overlap(succeeded);
-      isMet = matchedCount === wanted.total || (requiredCount !== undefined && matchedCount >= requiredCount);
-    } else isMet = requiredCount !== undefined && succeeded.total >= requiredCount;
-    if (isMet) return `Matched rules at index ${i}`;
+    if (isSuccessRuleMet(rule, completions, succeeded)) return `Matched rules at index ${i}`;
   }
   return undefined;
 }

@@ -13,6 +13,7 @@ import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { azureDiskLimit, ebsLimit, isUnlimited, persistentDiskLimit } from "./attach-limits.js";
 
+/** The in-tree volume plugins that CSI drivers have replaced. */
 const MIGRATED_PLUGINS = [
   "aws-ebs",
   "azure-disk",
@@ -31,17 +32,18 @@ interface Machine {
   readonly id: string;
 }
 
+/** Builds the entry of a driver that attaches disks. `limitOf` returns how many disks a machine type can attach. */
 const attachableDriver = (
   name: string,
   nodeID: string,
   topologyKeys: string[],
-  machine: string,
-  limitOf: (machine: string) => number,
+  machineType: string,
+  limitOf: (machineType: string) => number,
 ): CSINodeDriver => ({
   name,
   nodeID,
   topologyKeys,
-  ...(isUnlimited(machine) ? {} : { allocatable: { count: limitOf(machine) } }),
+  ...(isUnlimited(machineType) ? {} : { allocatable: { count: limitOf(machineType) } }),
 });
 
 const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) => CSINodeDriver[]>>> = {

@@ -28,6 +28,17 @@ export interface NodeHealth {
   readonly renewTime?: string;
 }
 
+function hasRenewedLease(renewTime: string | undefined, previous: NodeHealth | undefined): boolean {
+  if (renewTime === undefined) return false;
+  if (previous?.renewTime === undefined) return true;
+  return (parseTime(renewTime) ?? 0) > (parseTime(previous.renewTime) ?? 0);
+}
+
+function hasPostedNewStatus(ready: NodeCondition | undefined, previous: NodeHealth | undefined): boolean {
+  if (!ready) return false;
+  return !previous?.reported || previous.heartbeat !== ready.lastHeartbeatTime;
+}
+
 /**
  * Computes a node's health from its heartbeats and its `previous` health. `lease` is the node's Lease, or true if the
  * node sends its heartbeats in memory instead (client/component/heartbeats.ts).
@@ -42,14 +53,11 @@ export function observeHealth(
   let renewTime: string | undefined;
   if (lease === true) renewTime = new Date(now).toISOString();
   else if (lease) renewTime = lease.spec?.renewTime;
-  const isLeaseRenewed =
-    renewTime !== undefined &&
-    (previous?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(previous.renewTime) ?? 0));
-  const hasNewHeartbeat =
-    lease === true ||
-    isLeaseRenewed ||
-    (ready && (!previous?.reported || previous.heartbeat !== ready.lastHeartbeatTime));
-  const previouslySeenAt = previous?.lastSeenAt ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
+
+  const isLeaseRenewed = hasRenewedLease(renewTime, previous);
+  const hasNewHeartbeat = lease === true || isLeaseRenewed || hasPostedNewStatus(ready, previous);
+  // A node that has never sent a heartbeat counts as last seen when it was created.
+  const previouslySeenAt = previous?.lastSeenAt ?? parseTime(node.metadata.creationTimestamp) ?? now;
   return {
     lastSeenAt: hasNewHeartbeat ? now : previouslySeenAt,
     reported: ready !== undefined,

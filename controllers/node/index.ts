@@ -12,6 +12,25 @@ export { startCSINodes } from "./csinodes.js";
 export { taintEvictionController } from "./eviction.js";
 
 /**
+ * Whether the node's taints need a change that is not rate-limited. Only adding a first NoExecute taint is
+ * rate-limited.
+ */
+function hasOutdatedTaints(node: Node): boolean {
+  // The planned taints are discarded, so their timestamp does not matter.
+  const now = "";
+  const mayEvict = false;
+  return planTaints(node, now, mayEvict) !== undefined;
+}
+
+/** Returns the node with up-to-date taints, or undefined if nothing changes. */
+function withPlannedTaints(node: Node, now: string, mayEvict: boolean): Node | undefined {
+  const taints = planTaints(node, now, mayEvict);
+  if (!taints) return undefined;
+  const { taints: _, ...spec } = node.spec ?? {};
+  return { ...node, spec: taints.length > 0 ? { ...spec, taints } : spec };
+}
+
+/**
  * Taints nodes according to their conditions, detects unresponsive nodes, and records Events when nodes are added or
  * removed. Source: pkg/controller/nodelifecycle.
  */
@@ -31,6 +50,7 @@ export const nodeLifecycleController: Controller = {
         `Node ${name} event: ${text}`,
       );
     };
+
     const queue = createWorkQueue(ctx, {
       name: "node-lifecycle-controller",
       workers: 8,
@@ -38,29 +58,27 @@ export const nodeLifecycleController: Controller = {
         const now = timestamp(ctx.clock.now());
         const node = nodes.get("", name);
         if (!node) return undefined;
-        // A NoExecute taint needs a token from the rate limiter. Request one only once the other taints are up to date.
-        const needsToken = missingEvictionTaint(node) && planTaints(node, now, false) === undefined;
+
+        // Adding a NoExecute taint takes a token from the eviction rate limiter. Ask for the token only after the other
+        // taints are up to date.
+        const needsToken = missingEvictionTaint(node) && !hasOutdatedTaints(node);
         const evictionDelayMs = needsToken ? monitor.takeEvictionToken(node) : undefined;
         const mayEvict = evictionDelayMs === 0;
-        if (mayEvict || planTaints(node, now, false)) {
+        if (mayEvict || hasOutdatedTaints(node)) {
           await client
-            .modify("", name, (current) => {
-              const taints = planTaints(current, now, mayEvict);
-              if (!taints) return undefined;
-              const { taints: _, ...spec } = current.spec ?? {};
-              return { ...current, spec: taints.length > 0 ? { ...spec, taints } : spec };
-            })
+            .modify("", name, (current) => withPlannedTaints(current, now, mayEvict))
             .catch(ignoreErrors(isNotFound));
         }
+
         // An infinite delay means that evictions are paused. The monitor then requeues the node.
         return evictionDelayMs && Number.isFinite(evictionDelayMs) ? { requeueAfterMs: evictionDelayMs } : undefined;
       },
     });
     const monitor = runMonitor(ctx, queue.add);
     const enqueue = (node: Node): void => {
-      // This only checks whether the taints would change, so the timestamp can be empty.
-      if (missingEvictionTaint(node) || planTaints(node, "", false)) queue.add(node.metadata.name ?? "");
+      if (missingEvictionTaint(node) || hasOutdatedTaints(node)) queue.add(node.metadata.name ?? "");
     };
+
     // `handle` immediately calls `add` for each existing node. In a resumed cluster, those nodes already have a
     // RegisteredNode Event, and must not get another.
     let isReplayingKnownNodes = ctx.isResumed;
@@ -75,7 +93,8 @@ export const nodeLifecycleController: Controller = {
       update: enqueue,
       delete: (node) => {
         const name = node.metadata.name ?? "";
-        if (registered.delete(name)) recordEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
+        const wasRegistered = registered.delete(name);
+        if (wasRegistered) recordEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
       },
     });
     isReplayingKnownNodes = false;

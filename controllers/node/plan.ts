@@ -36,35 +36,42 @@ export const isEvictionTaint = (taint: Taint): boolean =>
 export function missingEvictionTaint(node: Node): Taint | undefined {
   const ready = readyCondition(node);
   const key = ready && TAINT_KEY_BY_CONDITION.Ready[ready.status];
-  return key && !taintsOf(node).some((taint) => taint.effect === "NoExecute" && taint.key === key)
-    ? { key, effect: "NoExecute" }
-    : undefined;
+  if (!key) return undefined;
+  const required: Taint = { key, effect: "NoExecute" };
+  return taintsOf(node).some((taint) => isSameTaint(taint, required)) ? undefined : required;
 }
 
-/**
- * Computes the taints that follow from the node's conditions and `spec.unschedulable`, and keeps unrelated taints.
- * Returns undefined if nothing changes. A first NoExecute taint is added only if `mayEvict` is set. `now` is RFC 3339.
- * Sources: doNoScheduleTaintingPass, processTaintBaseEviction.
- */
-export function planTaints(node: Node, now: string, mayEvict: boolean): Taint[] | undefined {
-  const taints = taintsOf(node);
+function desiredTaints(node: Node, now: string, mayEvict: boolean): Taint[] {
   const desired: Taint[] = [];
   for (const { type, status } of conditionsOf(node)) {
     const key = TAINT_KEY_BY_CONDITION[type]?.[status];
     if (!key) continue;
     desired.push({ key, effect: "NoSchedule", timeAdded: now });
-    if (type === "Ready" && (mayEvict || taints.some(isEvictionTaint)))
+    if (type === "Ready" && (mayEvict || taintsOf(node).some(isEvictionTaint)))
       desired.push({ key, effect: "NoExecute", timeAdded: now });
   }
-  // Admission adds the not-ready taint to a new node. Keep that taint until the node reports a Ready condition.
-  const neverReported = !readyCondition(node);
   if (node.spec?.unschedulable) desired.push({ key: UNSCHEDULABLE, effect: "NoSchedule", timeAdded: now });
-  const kept = taints.filter(
-    (taint) =>
-      !isManaged(taint) ||
-      desired.some((desiredTaint) => isSameTaint(desiredTaint, taint)) ||
-      (neverReported && taint.key === NOT_READY),
-  );
+  return desired;
+}
+
+/**
+ * Computes the taints that follow from the node's conditions and `spec.unschedulable`, and keeps unrelated taints.
+ * Returns undefined if nothing changes. Sources: doNoScheduleTaintingPass, processTaintBaseEviction.
+ *
+ * @param now The time in RFC 3339 format.
+ * @param mayEvict Whether a NoExecute taint may be added to a node that has none from this controller yet.
+ */
+export function planTaints(node: Node, now: string, mayEvict: boolean): Taint[] | undefined {
+  const taints = taintsOf(node);
+  const desired = desiredTaints(node, now, mayEvict);
+  const shouldKeep = (taint: Taint): boolean => {
+    if (!isManaged(taint)) return true;
+    // Admission adds the not-ready taint to a new node. Keep that taint until the node reports a Ready condition.
+    if (taint.key === NOT_READY && !readyCondition(node)) return true;
+    return desired.some((desiredTaint) => isSameTaint(desiredTaint, taint));
+  };
+
+  const kept = taints.filter(shouldKeep);
   const added = desired.filter((desiredTaint) => !taints.some((taint) => isSameTaint(desiredTaint, taint)));
   return kept.length === taints.length && added.length === 0 ? undefined : [...kept, ...added];
 }

@@ -23,6 +23,7 @@ export interface SecretCreators {
 const NAME = "placeholder-secret-controller";
 const BY_NEEDED_SECRET = "pods/needed-secret";
 
+/** Returns the `namespace/name` of each Secret that the pod needs in order to start. */
 const neededKeys = (pod: Pod): string[] => [
   ...new Set(neededSecrets(pod).map(({ name }) => `${pod.metadata.namespace}/${name}`)),
 ];
@@ -41,9 +42,11 @@ export const createPlaceholderSecretController = (creators: SecretCreators): Con
         if (!creators.hasSecretCreator(namespace)) return;
         const existing = secrets.get(namespace, name);
         const secret = planPlaceholder(name, existing, pods.byIndex(BY_NEEDED_SECRET, key));
-        // This cannot overwrite a real Secret: the update or create fails if a client has written the Secret in the
+        if (!secret) return;
+        // Neither write can overwrite a real Secret, because both fail if a client has written the Secret in the
         // meantime.
-        if (secret) await (existing ? client.update(namespace, secret) : client.create(namespace, secret));
+        if (existing) await client.update(namespace, secret);
+        else await client.create(namespace, secret);
       },
     });
     const enqueue = (pod: Pod): void => {

@@ -33,11 +33,12 @@ export const lacksRealData = (secret: Secret): boolean =>
  * Whether the pod has yet to start. Running pods are excluded, so that a Secret deleted before its pods is not
  * recreated.
  */
-const isStarting = (pod: Pod): boolean =>
-  isPodActive(pod) &&
-  (pod.status?.phase !== "Running" ||
-    pod.status.containerStatuses?.some(({ state }) => state?.waiting?.reason === "CreateContainerConfigError") ===
-      true);
+function isStarting(pod: Pod): boolean {
+  if (!isPodActive(pod)) return false;
+  if (pod.status?.phase !== "Running") return true;
+  const containers = pod.status.containerStatuses ?? [];
+  return containers.some(({ state }) => state?.waiting?.reason === "CreateContainerConfigError");
+}
 
 /** The references to Secrets that the pod needs in order to start. */
 export const neededSecrets = (pod: Pod): ConfigReference[] =>
@@ -45,10 +46,11 @@ export const neededSecrets = (pod: Pod): ConfigReference[] =>
 
 /** Returns the Secret keys that a reference needs. For a volume without `items`, each `subPath` names a key. */
 function referencedKeys({ spec }: Pod, { keys, volume }: ConfigReference): readonly string[] {
-  if (keys.length > 0 || !spec.volumes?.some(({ name, secret }) => name === volume && secret)) return keys;
-  return containersWithFields(spec)
-    .flatMap(([{ volumeMounts = [] }]) => volumeMounts)
-    .flatMap(({ name, subPath }) => (name === volume && subPath ? [subPath] : []));
+  if (keys.length > 0) return keys;
+  const isSecretVolume = spec.volumes?.some(({ name, secret }) => name === volume && secret);
+  if (!isSecretVolume) return [];
+  const mounts = containersWithFields(spec).flatMap(([container]) => container.volumeMounts ?? []);
+  return mounts.flatMap(({ name, subPath }) => (name === volume && subPath ? [subPath] : []));
 }
 
 /**
@@ -56,11 +58,18 @@ function referencedKeys({ spec }: Pod, { keys, volume }: ConfigReference): reado
  * undefined if there is nothing to write.
  */
 export function planPlaceholder(name: string, existing: Secret | undefined, pods: readonly Pod[]): Secret | undefined {
-  if (pods.length === 0 || (existing && (!isPlaceholder(existing) || existing.immutable))) return undefined;
-  const keys = pods
-    .flatMap((pod) => neededSecrets(pod).flatMap((needed) => (needed.name === name ? referencedKeys(pod, needed) : [])))
+  if (pods.length === 0) return undefined;
+  if (existing && (!isPlaceholder(existing) || existing.immutable)) return undefined;
+
+  const keysNeededBy = (pod: Pod): string[] =>
+    neededSecrets(pod)
+      .filter((reference) => reference.name === name)
+      .flatMap((reference) => referencedKeys(pod, reference));
+  const missingKeys = pods
+    .flatMap(keysNeededBy)
     .filter((key) => VALID_KEY.test(key) && !Object.hasOwn(existing?.data ?? {}, key));
-  const data = Object.fromEntries(keys.map((key) => [key, PLACEHOLDER_VALUE]));
-  if (existing) return keys.length > 0 ? { ...existing, data: { ...existing.data, ...data } } : undefined;
+  const data = Object.fromEntries(missingKeys.map((key) => [key, PLACEHOLDER_VALUE]));
+
+  if (existing) return missingKeys.length > 0 ? { ...existing, data: { ...existing.data, ...data } } : undefined;
   return { apiVersion: "v1", kind: "Secret", metadata: { name, labels: { [PLACEHOLDER_LABEL]: "true" } }, data };
 }

@@ -26,6 +26,7 @@ export function explainReplicaSet(
         unblocks: adviceForRejectedWrite(failure),
       },
     ];
+
   const minReadySeconds = set.spec.minReadySeconds ?? 0;
   const waiting = active.filter((pod) => !isPodAvailable(pod, minReadySeconds, now));
   if (waiting.length === 0 || set.metadata.deletionTimestamp) return [];

@@ -27,20 +27,22 @@ export interface Allocations {
 
 export function createAllocations({ features, podsOn, isAdmitted, onCapacityFreed }: AllocationsOptions): Allocations {
   const capacities = new Map<string, NodeCapacity>();
+
+  /** Returns a node's capacity. On first use, reserves the resources of the pods that the node has already admitted. */
   const capacityOf = (name: string): NodeCapacity => {
-    let capacity = capacities.get(name);
-    if (!capacity) {
-      capacity = new NodeCapacity();
-      for (const pod of podsOn(name))
-        if (isAdmitted(pod))
-          capacity.reserve(
-            pod.metadata.uid ?? "",
-            computePodDemand(withAllocation(pod, readAllocationFromStatus(pod))),
-          );
-      capacities.set(name, capacity);
+    const existing = capacities.get(name);
+    if (existing) return existing;
+
+    const capacity = new NodeCapacity();
+    for (const pod of podsOn(name)) {
+      if (!isAdmitted(pod)) continue;
+      const allocatedPod = withAllocation(pod, readAllocationFromStatus(pod));
+      capacity.reserve(pod.metadata.uid ?? "", computePodDemand(allocatedPod));
     }
+    capacities.set(name, capacity);
     return capacity;
   };
+
   const allocate = (pod: Pod, node: Node): PodRejection | undefined => {
     const capacity = capacityOf(node.metadata.name ?? "");
     const demand = computePodDemand(pod);
@@ -48,6 +50,7 @@ export function createAllocations({ features, podsOn, isAdmitted, onCapacityFree
     if (!rejection) capacity.reserve(pod.metadata.uid ?? "", demand);
     return rejection;
   };
+
   return {
     admit: allocate,
     resize(pod, node) {
@@ -57,7 +60,8 @@ export function createAllocations({ features, podsOn, isAdmitted, onCapacityFree
     },
     release(pod) {
       const node = pod.spec?.nodeName ?? "";
-      if (capacities.get(node)?.release(pod.metadata.uid ?? "")) onCapacityFreed(node);
+      const wasReleased = capacities.get(node)?.release(pod.metadata.uid ?? "");
+      if (wasReleased) onCapacityFreed(node);
     },
     forgetNode: (name) => void capacities.delete(name),
   };

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import type { Folders } from "../programs/folders.js";
 import type { CredentialState } from "./plan.js";
 
+/** The credentials of one pod, by the ID of the podCertificate volume source. */
 type StatesBySource = Readonly<Record<string, CredentialState | undefined>>;
 
 const FILE = "certificates.json";
@@ -44,8 +45,10 @@ export class CredentialStore {
   }
 
   private readFile(uid: string): StatesBySource {
+    if (!this.folders) return {};
     try {
-      return this.folders ? { ...JSON.parse(readFileSync(join(this.folders.path("pod", uid), FILE), "utf8")) } : {};
+      const file = join(this.folders.path("pod", uid), FILE);
+      return { ...JSON.parse(readFileSync(file, "utf8")) };
     } catch {
       // Without a readable file, the pod requests new certificates.
       return {};

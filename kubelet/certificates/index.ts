@@ -31,16 +31,20 @@ export function runCertificateProjections(
   if (!features.ClusterTrustBundleProjection && !features.PodCertificateRequest) return undefined;
   const store = new CredentialStore(folders);
   const bundles = ctx.informers.informer(CLUSTER_TRUST_BUNDLES);
-  // Cached, because a source is resolved whenever a program reads from its volume.
+
+  // Trust anchors are cached, because a source is resolved whenever a program reads from its volume.
   let anchorCache = new WeakMap<ClusterTrustBundleProjection, ProjectedPem>();
+  // The namespaces of pods that cannot mount a volume until a missing ClusterTrustBundle is created.
   const waitingNamespaces = new Set<string>();
   const onBundleChange = (): void => {
     anchorCache = new WeakMap();
     for (const namespace of waitingNamespaces) callbacks.retryMounts(namespace);
     waitingNamespaces.clear();
   };
+
   return {
-    resolve({ metadata: { namespace = "", uid = "" } }, [id, { clusterTrustBundle, podCertificate }]) {
+    resolve(pod, [id, { clusterTrustBundle, podCertificate }]) {
+      const { namespace = "", uid = "" } = pod.metadata;
       if (podCertificate) {
         const { issued, error = NOT_ISSUED } = store.get(uid, id);
         return issued ? { pem: issued.bundle } : { error };

@@ -43,9 +43,11 @@ export async function generateKeyAndProof(
 ): Promise<{ readonly privateKey: string; readonly stubPKCS10Request: string }> {
   const type = KEY_TYPES[keyType];
   const { publicKey, privateKey } = await type.generate();
+
   const version = unsigned(Buffer.of(0));
   const subject = sequence([]);
-  const attributes = context(0, Buffer.of(), true);
+  const isConstructed = true;
+  const attributes = context(0, Buffer.of(), isConstructed);
   const content = sequence([version, subject, publicKey.export({ type: "spki", format: "der" }), attributes]);
   const request = sequence([content, sequence(type.algorithm), bitString(sign(type.hash, content, privateKey))]);
   return {

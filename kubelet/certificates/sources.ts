@@ -14,8 +14,10 @@ export const projectionId = (volume: string, sourceIndex: number): string => `${
 /** Returns a pod's clusterTrustBundle and podCertificate sources. */
 export function certificateSourcesOf({ spec }: Pod): ProjectionEntry[] {
   const entries: ProjectionEntry[] = [];
-  for (const { name, projected } of spec.volumes ?? [])
-    for (const [i, source] of projected?.sources?.entries() ?? [])
+  for (const { name, projected } of spec.volumes ?? []) {
+    for (const [i, source] of projected?.sources?.entries() ?? []) {
       if (source.clusterTrustBundle || source.podCertificate) entries.push([projectionId(name, i), source]);
+    }
+  }
   return entries;
 }

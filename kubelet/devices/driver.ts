@@ -28,48 +28,49 @@ export function runGPUDriver(ctx: ControllerContext): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
   const slices = ctx.informers.informer<ResourceSlice>(RESOURCE_SLICES);
   const sliceClient = client.resource<ResourceSlice>(RESOURCE_SLICES);
+
+  const publishSlice = async (nodeName: string, wanted: ResourceSlice): Promise<void> => {
+    const existingSlice = slices.get("", sliceName(nodeName));
+    await client.resource<DeviceClass>(DEVICE_CLASSES).create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
+    if (existingSlice) {
+      await sliceClient
+        .modify("", sliceName(nodeName), (current) => updatedSlice(current, wanted))
+        .catch(ignoreErrors(isNotFound));
+    } else {
+      await sliceClient.create("", wanted).catch(ignoreErrors(isAlreadyExists));
+    }
+  };
+
   const queue = createWorkQueue(ctx, {
     name: "gpu-driver",
     reconcile: async (name) => {
       const node = nodes.get("", name);
       if (node && isStopped(node)) return;
       const wanted = node && !node.metadata.deletionTimestamp ? gpuSlice(node) : undefined;
-      const existingSlice = slices.get("", sliceName(name));
-      if (!wanted) {
-        if (existingSlice) await sliceClient.delete("", sliceName(name)).catch(ignoreErrors(isNotFound));
-        return;
+      if (wanted) {
+        await publishSlice(name, wanted);
+      } else if (slices.get("", sliceName(name))) {
+        await sliceClient.delete("", sliceName(name)).catch(ignoreErrors(isNotFound));
       }
-      await client.resource<DeviceClass>(DEVICE_CLASSES).create("", GPU_CLASS).catch(ignoreErrors(isAlreadyExists));
-      if (!existingSlice) await sliceClient.create("", wanted).catch(ignoreErrors(isAlreadyExists));
-      else
-        await sliceClient
-          .modify("", sliceName(name), (current) => updatedSlice(current, wanted))
-          .catch(ignoreErrors(isNotFound));
     },
   });
   const enqueue = (node: Node, old?: Node): void => {
     if (nodeGPUs(node).length > 0 || (old && nodeGPUs(old).length > 0)) queue.add(node.metadata.name ?? "");
   };
-  return {
-    stop: stoppable(
-      nodes.handle({
-        add: (node) => enqueue(node),
-        // A node's GPUs come from an annotation, so ignore the frequent updates that change only its status.
-        update: (node, old) => {
-          if (
-            node.metadata.uid !== old.metadata.uid ||
-            !semanticEqual(node.metadata.annotations, old.metadata.annotations)
-          )
-            enqueue(node, old);
-        },
-        delete: (node) => enqueue(node),
-      }),
-      slices.handle({
-        delete: ({ spec }) => {
-          if (spec.driver === GPU_DRIVER && spec.nodeName) queue.add(spec.nodeName);
-        },
-      }),
-      queue.stop,
-    ).stop,
-  };
+
+  const stopWatchingNodes = nodes.handle({
+    add: (node) => enqueue(node),
+    // A node's GPUs come from an annotation, so ignore the frequent updates that change only its status.
+    update: (node, old) => {
+      const wasReplaced = node.metadata.uid !== old.metadata.uid;
+      if (wasReplaced || !semanticEqual(node.metadata.annotations, old.metadata.annotations)) enqueue(node, old);
+    },
+    delete: (node) => enqueue(node),
+  });
+  const stopWatchingSlices = slices.handle({
+    delete: ({ spec }) => {
+      if (spec.driver === GPU_DRIVER && spec.nodeName) queue.add(spec.nodeName);
+    },
+  });
+  return stoppable(stopWatchingNodes, stopWatchingSlices, queue.stop);
 }

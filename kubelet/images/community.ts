@@ -1,5 +1,6 @@
 import type { ImageProfile } from "./facts.js";
 
+/** An image whose default command is a shell, which exits unless stdin is open. */
 const SHELL = { exitCode: "shell" } as const;
 /** All Bitnami images run as the same non-root user. */
 const BITNAMI = { user: 1001 } as const;

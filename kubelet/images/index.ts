@@ -9,6 +9,7 @@ import { hasTag } from "./tags.js";
 
 export type { ImageProfile } from "./facts.js";
 
+/** Matches the path of a Docker Official Image, such as `library/nginx`, and captures the name. */
 const OFFICIAL_PATH = /^library\/([^/]+)$/;
 const lookup = (table: Readonly<Record<string, ImageProfile>>, name: string): ImageProfile | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;

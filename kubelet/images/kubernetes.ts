@@ -1,5 +1,6 @@
 import type { ImageProfile } from "./facts.js";
 
+/** An image whose default command is a shell, which exits unless stdin is open. */
 const SHELL = { exitCode: "shell" } as const;
 /**
  * The settings shared by the images of Kubernetes components. Tags must be full versions, and a container's `args` are

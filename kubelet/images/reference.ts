@@ -58,8 +58,10 @@ export function parseReference(image: string): ImageReference | string {
       ? "repository name must be lowercase"
       : "invalid reference format";
   if (path.length > 255) return "repository name must not be more than 255 characters";
-  const fault = digest === undefined ? undefined : validateDigest(digest);
-  return fault ?? { domain, path, ...(tag === undefined ? {} : { tag }), ...(digest === undefined ? {} : { digest }) };
+
+  const digestError = digest === undefined ? undefined : validateDigest(digest);
+  if (digestError) return digestError;
+  return { domain, path, ...(tag === undefined ? {} : { tag }), ...(digest === undefined ? {} : { digest }) };
 }
 
 /** The name with which a runtime pulls the image. A digest replaces the tag. Source: normalize.go ParseDockerRef. */

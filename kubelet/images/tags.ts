@@ -8,9 +8,12 @@ function matchesVersionPart(part: string, number: string): boolean {
   const [from = "", to] = part.split("-");
   // Compare as strings, because leading zeros matter: ubuntu:22.4 is not ubuntu:22.04.
   if (to === undefined) return number === from;
-  return String(Number(number)) === number && Number(number) >= Number(from) && Number(number) <= Number(to);
+  const value = Number(number);
+  const hasNoLeadingZeros = String(value) === number;
+  return hasNoLeadingZeros && value >= Number(from) && value <= Number(to);
 }
 
+/** Compares a version's numbers with a pattern such as `1.7-40`. Numbers beyond the end of the pattern are ignored. */
 function matchesVersion(pattern: string, numbers: readonly string[], needsFullVersion: boolean): boolean {
   const parts = pattern.split(".");
   if (needsFullVersion && numbers.length < parts.length) return false;
@@ -30,12 +33,16 @@ export function hasTag(
 ): boolean {
   // A profile without a list of versions accepts every tag.
   if (versions === undefined) return true;
+
   const [nameOrVersion = "", ...tagSuffixes] = tag.split("-");
   // Suffixes are compared without their trailing version. A suffix that is only a number is listed as "0".
   if (!tagSuffixes.every((word) => includesWord(suffixes, withoutNumber(word) || "0"))) return false;
+
+  // Splits `v1.2rc1` into `v`, `1.2` and `rc1`.
   const [, prefix = "", version = "", versionSuffix = ""] = /^(v?)(\d+(?:\.\d+)*)(.*)$/.exec(nameOrVersion) ?? [];
-  if (version === "" || includesWord(namedTags, nameOrVersion))
-    return includesWord(`latest ${namedTags}`, withoutNumber(nameOrVersion));
+  const isNamedTag = version === "" || includesWord(namedTags, nameOrVersion);
+  if (isNamedTag) return includesWord(`latest ${namedTags}`, withoutNumber(nameOrVersion));
+
   // In `versionSuffixes`, `#` stands for any number, so `rc#` matches `rc1`.
   if (versionSuffix !== "" && !includesWord(versionSuffixes, versionSuffix.replace(/\d+/, "#"))) return false;
   const numbers = version.split(".");

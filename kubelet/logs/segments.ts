@@ -9,7 +9,7 @@ import path from "node:path";
 const MAX_SEGMENT_BYTES = 10 * 1024 * 1024;
 /** Keep two segments, so that recent output is still available right after a rotation. */
 const KEPT_SEGMENTS = 2;
-/** The maximum number of segments kept for a follower that has fallen behind. */
+/** The maximum number of segments kept for a client that follows the log and has fallen behind. */
 const KEPT_FOR_READERS = 12;
 
 export const listSegments = (folder: string): number[] => {
@@ -68,10 +68,9 @@ export class Segments {
 
   /** Deletes all but the newest segments. Those that a follower still needs are kept, up to `KEPT_FOR_READERS`. */
   prune(): void {
-    const lastToDelete = Math.max(
-      this.newest - KEPT_FOR_READERS,
-      Math.min(this.newest - KEPT_SEGMENTS, this.oldestRead() - 1),
-    );
+    const lastUnneeded = Math.min(this.newest - KEPT_SEGMENTS, this.oldestRead() - 1);
+    const lastOverLimit = this.newest - KEPT_FOR_READERS;
+    const lastToDelete = Math.max(lastOverLimit, lastUnneeded);
     for (const segment of listSegments(this.folder))
       if (segment <= lastToDelete) rmSync(segmentPath(this.folder, segment), { force: true });
   }

@@ -18,7 +18,10 @@ const SOURCES = [
 ] as const;
 
 /**
- * The part of a container that was skipped. `image` is the entrypoint of an unknown image, and `opaque` is a container in opaque mode, in which nothing is run. The remaining values name fields of the container's spec.
+ * The part of a container that was skipped:
+ * - `image`: the entrypoint of an unknown image.
+ * - `opaque`: everything, because the container is in opaque mode, in which no programs run.
+ * - Any other value: the field of that name in the container's spec.
  */
 export type SkipSource = (typeof SOURCES)[number];
 
@@ -32,8 +35,8 @@ export interface Skip {
 export const affectsCommand = ({ source }: Skip): boolean => ["image", "opaque", "command"].includes(source);
 
 /**
- * Returns the description of the affected tables if this skip means that a database's init scripts left some tables
- * incomplete.
+ * A skip can also report that a database's init scripts left tables incomplete. Returns the description of those
+ * tables, or undefined for any other skip.
  */
 export const incompleteDataOf = ({ missing }: Skip): string | undefined =>
   missing?.startsWith(INCOMPLETE_DATA_PREFIX) ? missing.slice(INCOMPLETE_DATA_PREFIX.length) : undefined;
@@ -58,7 +61,10 @@ function parseSkip(line: string): Skip {
   return { source: source ?? "command", ...(missing ? { missing } : {}) };
 }
 
-/** Creates the record of skipped commands in the log directory `folder`. */
+/**
+ * Creates the record of skipped commands in the log directory `folder`. Nothing is written while `isFolderLost` returns
+ * true.
+ */
 export function createSkippedCommands(folder: string, isFolderLost?: () => boolean): SkippedCommands {
   const fileOf = (uid: string, container: string): string => path.join(folder, uid, `${container}.skipped`);
   const list = (uid: string, container: string): Skip[] => {

@@ -36,15 +36,18 @@ export function restoreConditions(
         .modify("", name, restore, { subresource: "status" })
         .catch(ignoreGone);
       for (const { type, reason } of restored) {
+        // For example, the condition's reason KubeletHasSufficientMemory becomes NodeHasSufficientMemory.
         const state = type === "Ready" ? "NodeReady" : reason.replace("Kubelet", "Node");
         ctx.recorder("kubelet", name).event(nodeRef(name), "Normal", state, `Node ${name} status is now: ${state}`);
       }
     },
   });
+
   const check = (node: Node): void => {
     if (overwritten(node).length > 0) queue.addAfter(node.metadata.name ?? "", STATUS_UPDATE_MS);
   };
-  // These handlers skip nodes for which index.ts reports a complete new status.
+  // Skip nodes that are not ready when first seen, have no conditions, or are marked unreachable. For those, index.ts
+  // reports a complete new status.
   const stop = nodes.handle({
     canWait: true,
     add: (node) => {

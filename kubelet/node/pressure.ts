@@ -24,20 +24,14 @@ export function runPressure(ctx: ControllerContext): Pressure {
   const pressureEndByNode = new Map<string, number>();
 
   const report = async (name: string, hasMemoryPressure: boolean): Promise<void> => {
-    const differs = (node: Node): boolean => isUnderPressure(node) !== hasMemoryPressure;
     let hasChanged = false;
-    await clientAs(ctx.client, name)
-      .resource<Node>(NODES)
-      .modify(
-        "",
-        name,
-        (node) => {
-          hasChanged = differs(node);
-          return hasChanged ? withPressure(node, hasMemoryPressure, timestamp(ctx.clock.now())) : undefined;
-        },
-        { subresource: "status" },
-      );
+    const setCondition = (node: Node): Node | undefined => {
+      hasChanged = isUnderPressure(node) !== hasMemoryPressure;
+      return hasChanged ? withPressure(node, hasMemoryPressure, timestamp(ctx.clock.now())) : undefined;
+    };
+    await clientAs(ctx.client, name).resource<Node>(NODES).modify("", name, setCondition, { subresource: "status" });
     if (!hasChanged) return;
+
     const reason = hasMemoryPressure ? "NodeHasInsufficientMemory" : "NodeHasSufficientMemory";
     ctx.recorder("kubelet", name).event(nodeRef(name), "Normal", reason, `Node ${name} status is now: ${reason}`);
   };
@@ -61,7 +55,7 @@ export function runPressure(ctx: ControllerContext): Pressure {
       return undefined;
     },
   });
-  const stop = nodes.handle({
+  const stopWatching = nodes.handle({
     update: (node) => {
       const name = node.metadata.name ?? "";
       if (pressureEndByNode.has(name) && isStopped(node)) queue.add(name);
@@ -79,7 +73,7 @@ export function runPressure(ctx: ControllerContext): Pressure {
     },
     hasMemoryPressure: (node) => (pressureEndByNode.get(node) ?? 0) > ctx.clock.now(),
     stop() {
-      stop();
+      stopWatching();
       queue.stop();
     },
   };

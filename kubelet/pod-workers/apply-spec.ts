@@ -12,7 +12,8 @@ import {
  * backoff keys. Source: kuberuntime_manager.go doBackOff, image_manager.go pullImage.
  */
 function resetBackOff(container: ContainerRuntime): void {
-  if (container.state.kind === "waiting" && (container.pull ?? container.retryAt) !== undefined)
+  const isBackingOff = container.pull !== undefined || container.retryAt !== undefined;
+  if (container.state.kind === "waiting" && isBackingOff)
     container.state = { kind: "waiting", reason: "ContainerCreating" };
   delete container.pull;
   delete container.retryAt;
@@ -23,6 +24,7 @@ function resetBackOff(container: ContainerRuntime): void {
 export function applySpec(pod: Pod, runtime: PodRuntime): void {
   if (runtime.generation === pod.metadata.generation) return;
   const { initContainers = [], containers = [], ephemeralContainers = [] } = pod.spec ?? {};
+
   const specs = new Map<string, ContainerSpec>();
   for (const container of [...initContainers, ...containers]) specs.set(container.name, container);
   for (const container of runtime.containers) {
@@ -31,9 +33,11 @@ export function applySpec(pod: Pod, runtime: PodRuntime): void {
     if (spec.image !== container.spec.image) resetBackOff(container);
     (container as { spec: ContainerSpec }).spec = spec;
   }
+
   const existingNames = new Set(runtime.ephemeral.map((container) => container.spec.name));
   for (const spec of ephemeralContainers)
     if (!existingNames.has(spec.name)) runtime.ephemeral.push(newContainer(pod, spec, "ephemeral"));
+
   runtime.generation = pod.metadata.generation;
   runtime.dirty = true;
 }

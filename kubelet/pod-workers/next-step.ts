@@ -18,8 +18,8 @@ export interface PodStep {
 }
 
 /**
- * Returns the earlier of two interrupts, or `a` on a tie. `isRoutine` is set only if both have it, so that `settle()`
- * still waits for the later one if needed.
+ * Returns the earlier of two interrupts, or `a` on a tie. `settle()` does not wait for routine interrupts, so the
+ * result is routine only if both are. Otherwise, a routine interrupt could hide a later one that must be waited for.
  */
 export function sooner(a: Interrupt | undefined, b: Interrupt | undefined): Interrupt | undefined {
   if (!a || !b) return a ?? b;
@@ -47,26 +47,30 @@ export function nextStep(
   const stage = findCurrentStage(view);
   const earliestInterrupt = sooner(interrupt, recurringEvents);
   if (!stage && !earliestInterrupt) return undefined;
+
   // The pod has entered a new stage, so start timing it.
   if (stage && runtime.waitingFor !== stage.name) {
     runtime.waitingFor = stage.name;
     runtime.since = now;
   }
+
   const stageEnd = stage ? stageDueTime(stage, view) : Number.POSITIVE_INFINITY;
-  // at equal times the stage comes before the interrupt
+  // If both are due at the same time, the stage completes first.
   const interrupting = earliestInterrupt && earliestInterrupt.at < stageEnd ? earliestInterrupt : undefined;
   return {
     at: interrupting?.at ?? stageEnd,
-    isRoutine: () =>
-      (!interrupt || interrupt.isRoutine === true) &&
-      (stageEnd === Number.POSITIVE_INFINITY || stage?.isRoutine?.(view) === true),
+    isRoutine() {
+      if (interrupt && !interrupt.isRoutine) return false;
+      return stageEnd === Number.POSITIVE_INFINITY || stage?.isRoutine?.(view) === true;
+    },
     apply() {
       const { events, silent } = interrupting
         ? interrupting.apply()
         : { events: stage?.apply(view) ?? [], silent: stage?.silent };
       // Clearing `waitingFor` restarts the stage's timer. Do not restart it when a probe interrupts a terminating pod,
       // because that would delay the termination.
-      if (!interrupting || !pod.metadata.deletionTimestamp) runtime.waitingFor = undefined;
+      const interruptsTermination = interrupting && pod.metadata.deletionTimestamp;
+      if (!interruptsTermination) runtime.waitingFor = undefined;
       if (!silent) runtime.dirty = true;
       return events;
     },

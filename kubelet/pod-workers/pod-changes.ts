@@ -1,7 +1,10 @@
 import type { Pod } from "../../client/api.js";
 import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 
-/** Whether the kubelet must react to a change of the pod. Most changes are its own status writes. */
+/**
+ * Whether the kubelet must react to an update of the pod. Most updates are the kubelet's own status writes, which need
+ * no reaction.
+ */
 export const needsSync = (pod: Pod, old: Pod): boolean =>
   pod.metadata.uid !== old.metadata.uid ||
   old.spec?.nodeName !== pod.spec.nodeName ||

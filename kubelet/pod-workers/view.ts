@@ -10,6 +10,7 @@ import type { VolumeManager } from "../volume-manager/index.js";
 /** The input of a lifecycle step: the pod, the services that the step may use, and the runtime that it updates. */
 export interface PodView {
   readonly pod: Pod;
+  /** The kubelet's mutable state for the pod, from which the pod's status is derived. */
   readonly runtime: PodRuntime;
   /** The cluster's time, in milliseconds. */
   readonly now: number;

@@ -1,7 +1,10 @@
 import type { PodRuntime } from "../runtime-manager/runtime.js";
 
-const lacksConfig = ({ mounted, mounting, containers }: PodRuntime): boolean =>
-  (!mounted && mounting !== undefined) || containers.some((container) => container.configRetryAt !== undefined);
+/** Whether a missing ConfigMap or Secret may be blocking a volume mount or the creation of a container. */
+function lacksConfig({ mounted, mounting, containers }: PodRuntime): boolean {
+  const isRetryingMount = !mounted && mounting !== undefined;
+  return isRetryingMount || containers.some((container) => container.configRetryAt !== undefined);
+}
 
 /** Pods (`namespace/name`) that wait for objects in their namespace. */
 export class WaitingPods {
@@ -18,7 +21,10 @@ export class WaitingPods {
     this.lists.config.delete(key);
   }
 
-  /** The pods that wait for a claim, or for a ConfigMap or Secret. */
+  /**
+   * Lists a namespace's pods that wait for a PersistentVolumeClaim (`volumes`), or for a ConfigMap or Secret
+   * (`config`).
+   */
   list(dependency: "volumes" | "config", namespace = ""): string[] {
     return [...this.lists[dependency]].filter((key) => key.startsWith(`${namespace}/`));
   }

@@ -8,9 +8,9 @@ import { UserError } from "../../client/user-error.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 
 export interface Roster {
-  /** The token for the board. */
+  /** The teacher's token, which opens the board that shows all learners' progress. */
   readonly token: string;
-  /** The port of the pages. */
+  /** The port of the class's web UI. */
   readonly port: number;
   readonly lab: string;
   /**

@@ -12,7 +12,7 @@ import type { Enrollment } from "./enrollment.js";
 import { createCodeGuard } from "./guard.js";
 
 interface ClassSites {
-  /** The token for the board. */
+  /** The teacher's token, which opens the board that shows all learners' progress. */
   readonly token: string;
   readonly board: PageSite;
   readonly learners: readonly { readonly learner: Enrollment; readonly token: string }[];
@@ -25,10 +25,12 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
   const findSiteByToken = createSiteLookup([
     [token, () => board],
     ...learners.flatMap(({ learner, token: learnerToken }) => [
+      // The argument of `site` tells whether the visitor is the teacher.
       [learnerToken, () => learner.site(false)] as const,
       [visitToken(token, learner.id), () => learner.site(true)] as const,
     ]),
   ]);
+
   // The `door` routes serve the join page. Wrong codes are rate-limited by client address.
   const joinSiteFor = (address: string): PageSite => ({
     routes: {
@@ -37,8 +39,9 @@ export function createSiteFinder({ token, board, learners, codes }: ClassSites):
         const waitMs = guard.requiredWaitMs(address);
         if (waitMs > 0) return { waitMs };
         const learnerToken = codes.get(normalizeCode(requiredParameter(query, "code")));
-        if (learnerToken === undefined) guard.recordFailure(address);
-        return learnerToken === undefined ? {} : { token: learnerToken };
+        if (learnerToken !== undefined) return { token: learnerToken };
+        guard.recordFailure(address);
+        return {};
       },
     },
   });

@@ -52,6 +52,7 @@ function killAndReraise(signal: NodeJS.Signals): void {
   process.kill(process.pid, signal);
 }
 
+/** Makes sure that the script is killed when mockube exits or is interrupted. */
 function track(child: ChildProcess): void {
   if (runningScripts.size === 0)
     process.on("SIGINT", killAndReraise).on("SIGTERM", killAndReraise).on("exit", killRunning);
@@ -78,18 +79,21 @@ export function run(
       detached: true,
     });
     track(child);
+
     const output = { stdout: "", stderr: "" };
     let killReason = "";
     const kill = (reason: string): void => {
       killReason = reason;
       killGroup(child);
     };
-    for (const name of ["stdout", "stderr"] as const)
+    for (const name of ["stdout", "stderr"] as const) {
       child[name].setEncoding("utf8").on("data", (chunk: string) => {
         if (output[name].length > MAX_OUTPUT_LENGTH) kill(TOO_MUCH_OUTPUT);
         else output[name] += chunk;
       });
+    }
     const timer = setTimeout(() => kill(timeoutMessage(limitMs)), limitMs);
+
     const cleanUp = (): void => {
       clearTimeout(timer);
       untrack(child);

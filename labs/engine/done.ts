@@ -9,10 +9,10 @@ import type { Progress } from "./progress.js";
 
 const FILE = "done";
 
-/** Returns the state folder of a lab, unless the user chooses another. */
+/** Returns the default state folder of a lab. */
 export const stateFolder = (lab: Pick<Lab, "name">): string => path.join(homedir(), ".mockube", "labs", lab.name);
 
-/** Marks a lab as finished in its state folder, which is the parent of the learner's folder. */
+/** Marks a lab as finished. `desk` is the folder with the learner's files, and its parent is the lab's state folder. */
 export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> =>
   writeFile(path.join(path.dirname(desk), FILE), "");
 

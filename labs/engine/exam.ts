@@ -23,24 +23,25 @@ export function computeExamResult(lab: Lab, { language, started, finished, score
     // The indexes of the task's failed checks, or undefined if the task was never started.
     const failed = score[i];
     const isSolved = failed?.length === 0;
+    const failedCheckNames = (failed ?? []).flatMap((checkIndex) => checks[checkIndex]?.name ?? []);
     return {
       title: texts[i]?.title ?? "",
       points: isSolved ? taskPoints : 0,
       of: taskPoints,
-      missing: (failed ?? [])
-        .flatMap((check) => checks[check]?.name ?? [])
-        .map((name) => texts[i]?.missing.get(name) ?? name),
+      missing: failedCheckNames.map((name) => texts[i]?.missing.get(name) ?? name),
       ...(failed ? {} : { isNotBegun: true as const }),
       ...(!isSolved && lesson ? { lesson } : {}),
     };
   });
+
   const points = steps.reduce((sum, step) => sum + step.points, 0);
   const maxPoints = steps.reduce((sum, step) => sum + step.of, 0);
   const took = Math.ceil((finished - started) / MINUTE_MS);
   const { minutes } = lab;
   const passPercentage = lab.exam?.pass ?? 0;
+  const hasEnoughPoints = points * 100 >= maxPoints * passPercentage;
   return {
-    passed: points * 100 >= maxPoints * passPercentage && took <= minutes,
+    passed: hasEnoughPoints && took <= minutes,
     points,
     all: maxPoints,
     took,

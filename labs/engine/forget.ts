@@ -18,10 +18,10 @@ export async function clearClusterState(
   folder: string,
   shouldRemove = (_name: string): boolean => true,
 ): Promise<void> {
-  const names = (await readdir(folder).catch((): string[] => [])).filter(
-    (name) => name !== CREDENTIALS && shouldRemove(name),
-  );
+  const allNames = await readdir(folder).catch((): string[] => []);
+  const names = allNames.filter((name) => name !== CREDENTIALS && shouldRemove(name));
   if (names.length === 0) return;
+
   const release = claimStore(path.join(folder, STORE));
   try {
     const others = names.filter((name) => !isStoreFile(name));
@@ -34,6 +34,6 @@ export async function clearClusterState(
 
 /** Like `clearClusterState`, but removes only mockube's files, because a user-chosen folder may contain other files. */
 export async function clearLabState(folder: string): Promise<void> {
-  if ([STORE, CREDENTIALS].some((name) => existsSync(path.join(folder, name))))
-    await clearClusterState(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
+  const holdsCluster = [STORE, CREDENTIALS].some((name) => existsSync(path.join(folder, name)));
+  if (holdsCluster) await clearClusterState(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
 }

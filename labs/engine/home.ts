@@ -41,7 +41,9 @@ export async function shareSetupFiles(
 ): Promise<ScriptResult> {
   const oldFiles = await readFolder(folder);
   const result = await setUp();
-  for (const [name, { content, mode }] of await readFolder(folder))
-    if (!oldFiles.get(name)?.content.equals(content)) await home.writeFile(name, content, mode);
+  for (const [name, { content, mode }] of await readFolder(folder)) {
+    const isUnchanged = oldFiles.get(name)?.content.equals(content);
+    if (!isUnchanged) await home.writeFile(name, content, mode);
+  }
   return result;
 }

@@ -3,6 +3,11 @@ import path from "node:path";
 import { quote } from "../../testing/process/shell-quote.js";
 import type { ShellInvocation } from "../../ui/server/terminal.js";
 
+async function writeStartupFile(file: string, text: string): Promise<void> {
+  await mkdir(path.dirname(file), { recursive: true });
+  await writeFile(file, text);
+}
+
 /**
  * Prepares the learner's own shell for a lab, by writing startup files to `folder`. They put `bin` first in PATH and
  * set KUBECONFIG. This happens after the user's own startup file has run, because that file often points KUBECONFIG at
@@ -15,25 +20,16 @@ export async function shellFor(
   folder: string,
 ): Promise<ShellInvocation> {
   const exportCommand = `export KUBECONFIG=${quote(env.KUBECONFIG ?? "")} PATH=${quote(bin)}:"$PATH"\n`;
-  const writeAndReturnPath = async (file: string, text: string): Promise<string> => {
-    await mkdir(path.dirname(file), { recursive: true });
-    await writeFile(file, text);
-    return file;
-  };
   switch (path.basename(shell)) {
-    case "bash":
-      return {
-        words: [
-          shell,
-          "--rcfile",
-          await writeAndReturnPath(path.join(folder, "bashrc"), `[ -f ~/.bashrc ] && . ~/.bashrc\n${exportCommand}`),
-        ],
-        env,
-      };
+    case "bash": {
+      const bashrc = path.join(folder, "bashrc");
+      await writeStartupFile(bashrc, `[ -f ~/.bashrc ] && . ~/.bashrc\n${exportCommand}`);
+      return { words: [shell, "--rcfile", bashrc], env };
+    }
     case "zsh": {
       const zshFolder = path.join(folder, "zsh");
-      await writeAndReturnPath(path.join(zshFolder, ".zshenv"), "[ -f ~/.zshenv ] && . ~/.zshenv\n");
-      await writeAndReturnPath(
+      await writeStartupFile(path.join(zshFolder, ".zshenv"), "[ -f ~/.zshenv ] && . ~/.zshenv\n");
+      await writeStartupFile(
         path.join(zshFolder, ".zshrc"),
         `ZDOTDIR=$HOME\n[ -f ~/.zshrc ] && . ~/.zshrc\n${exportCommand}`,
       );
@@ -48,11 +44,11 @@ export async function shellFor(
         ],
         env,
       };
-    default:
+    default: {
+      const shrc = path.join(folder, "shrc");
+      await writeStartupFile(shrc, exportCommand);
       // POSIX shells read the file that ENV names.
-      return {
-        words: [shell],
-        env: { ...env, ENV: await writeAndReturnPath(path.join(folder, "shrc"), exportCommand) },
-      };
+      return { words: [shell], env: { ...env, ENV: shrc } };
+    }
   }
 }

@@ -1,4 +1,4 @@
-/** Finds the objects that a step is about, so that the web UI's cluster map can show them. Pure. */
+/** Finds the objects that a lab step is about, so that the web UI's cluster map can show them. */
 import { keyOf } from "../../ui/history/summary.js";
 import type { StepDefinition } from "./format.js";
 import { parseGetArgs } from "./get.js";
@@ -25,6 +25,7 @@ const MAP_KINDS: Readonly<Record<string, readonly string[]>> = {
 export function mapKeyOf(getArgs: string): string | undefined {
   const request = parseGetArgs(getArgs);
   if (!request?.name) return undefined;
+  // Drop the API group from a type such as `deployments.apps`.
   const [type] = request.type.toLowerCase().split(".");
   const kind = Object.keys(MAP_KINDS).find((name) => name.toLowerCase() === type || MAP_KINDS[name].includes(type));
   const namespace = kind === "PersistentVolume" ? "" : (request.namespace ?? "default");

@@ -55,7 +55,8 @@ export async function withStage(
   try {
     // Use a temporary cache folder, because kubectl leaves a cache behind for every cluster.
     const env = { ...environmentFor(cluster, kubeconfig), KUBECACHEDIR: path.join(folder, "cache") };
-    const api = await connect(kubeconfig, true);
+    const isInProcess = true;
+    const api = await connect(kubeconfig, isInProcess);
     const learner = { id: "learner", name: "learner" };
     const laptop = laptops?.open({
       learner,
@@ -64,9 +65,11 @@ export async function withStage(
       language: () => "en",
       resetStep: () => restoreStep(api),
     });
+
     // In a class without a sandbox, the learner's files are on another machine. Simulate that with a separate folder.
     const learnerDir = inClass && !laptop ? path.join(folder, "own-machine") : workDir;
     for (const dir of new Set([workDir, learnerDir])) await copyLabFiles(lab, dir);
+
     await play({
       session: {
         api,

@@ -27,6 +27,17 @@ const bodyOrThrow = ({ status, type, body }: AggregatedResponse): Buffer => {
   return body;
 };
 
+const isDeletable = ({ scope, verbs = [] }: DeletableResource): boolean =>
+  scope === "Namespaced" && ["deletecollection", "list"].every((verb) => verbs.includes(verb));
+
+/** Deletes all objects at a collection's path, and returns how many still exist afterwards. */
+async function deleteCollection(transport: ProxyTransport, path: string): Promise<number> {
+  bodyOrThrow(await send(transport, "DELETE", path, "application/json"));
+  const list = bodyOrThrow(await send(transport, "GET", path, "application/json"));
+  const { items } = parseJson(list.toString()) as { readonly items?: readonly object[] };
+  return items?.length ?? 0;
+}
+
 /** Deletes the namespace's objects of every resource that supports the verbs `list` and `deletecollection`. */
 export async function deleteNamespaceContent(
   transport: ProxyTransport,
@@ -36,17 +47,12 @@ export async function deleteNamespaceContent(
 ): Promise<RemainingAggregatedContent> {
   const remaining = new Map<string, number>();
   const errors: string[] = [];
-  const isDeletable = ({ scope, verbs = [] }: DeletableResource): boolean =>
-    scope === "Namespaced" && ["deletecollection", "list"].every((verb) => verbs.includes(verb));
   await Promise.all(
     (resources as readonly DeletableResource[]).filter(isDeletable).map(async ({ resource = "" }) => {
       const path = `/apis/${group}/${version}/namespaces/${namespace}/${resource}`;
       try {
-        bodyOrThrow(await send(transport, "DELETE", path, "application/json"));
-        const { items } = parseJson(bodyOrThrow(await send(transport, "GET", path, "application/json")).toString()) as {
-          readonly items?: readonly object[];
-        };
-        if (items?.length) remaining.set(`${resource}.${group}`, items.length);
+        const remainingCount = await deleteCollection(transport, path);
+        if (remainingCount) remaining.set(`${resource}.${group}`, remainingCount);
       } catch (error) {
         errors.push(publicMessage(error));
       }

@@ -29,7 +29,9 @@ export async function downloadOpenApi(
       return undefined;
     }
   };
-  const { paths = {} } = ((await read("/openapi/v3")) ?? {}) as {
+
+  const v3Index = (await read("/openapi/v3")) ?? {};
+  const { paths = {} } = v3Index as {
     readonly paths?: Record<string, { readonly serverRelativeURL: string }>;
   };
   let document: Promise<Record<string, unknown> | undefined> | undefined;

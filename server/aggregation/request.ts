@@ -46,6 +46,7 @@ export async function send(
       closeConnection();
     }, TIMEOUT_MS);
   });
+
   const exchange = async (): Promise<AggregatedResponse> => {
     const connection = await transport.connect();
     closeConnection = () => connection.destroy();
@@ -61,6 +62,7 @@ export async function send(
       body: await readBody(response),
     };
   };
+
   try {
     return await Promise.race([exchange(), timedOut]);
   } catch (error) {

@@ -29,11 +29,8 @@ export function notePrunedFields(ctx: RequestContext, schema: Kind["schema"], st
   const paths = strictErrors.flatMap((error) => /^unknown field "(.*)"$/s.exec(error)?.[1] ?? []);
   // Metadata fields are not reported, because no schema declares them. That includes the null creationTimestamp that Go
   // clients send in every embedded template.
-  annotatePaths(
-    ctx,
-    PRUNED_FIELDS,
-    paths.filter((path) => !/^metadata\.|\.metadata\.creationTimestamp$/.test(path)),
-  );
+  const reportedPaths = paths.filter((path) => !/^metadata\.|\.metadata\.creationTimestamp$/.test(path));
+  annotatePaths(ctx, PRUNED_FIELDS, reportedPaths);
 }
 
 const fieldOf = (value: unknown, name: string): unknown => Reflect.get(Object(value), name);
@@ -42,10 +39,12 @@ const fieldOf = (value: unknown, name: string): unknown => Reflect.get(Object(va
  * Whether any leaf of `sent` differs from `stored`. A zero value for an absent field does not count, because Go clients
  * send those for unset fields.
  */
-const hasNewValue = (sent: unknown, stored: unknown): boolean =>
-  typeof sent === "object" && sent !== null
-    ? Object.entries(sent).some(([name, value]) => hasNewValue(value, fieldOf(stored, name)))
-    : sent !== stored && (Boolean(sent) || stored !== undefined);
+function hasNewValue(sent: unknown, stored: unknown): boolean {
+  if (typeof sent === "object" && sent !== null)
+    return Object.entries(sent).some(([name, value]) => hasNewValue(value, fieldOf(stored, name)));
+  const isZeroForAbsentField = !sent && stored === undefined;
+  return sent !== stored && !isZeroForAbsentField;
+}
 
 /**
  * Adds an audit annotation that lists the ignored status changes of a write. If a kind has a status subresource, writes

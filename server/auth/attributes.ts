@@ -31,6 +31,7 @@ export function getAuthorizerAttributes(
   let { name, namespace } = parsed.path;
   // A request for a Namespace is scoped to that namespace, so a Role there can authorize it.
   if (resource === "namespaces" && name && !parsed.path.inNamespace) namespace = name;
+
   let verb = watch ? "watch" : (VERBS[method] ?? "");
   if (!name && verb === "get") {
     verb = booleanParameter(query, "watch") === true ? "watch" : "list";

@@ -17,13 +17,14 @@ export const bootstrapTokenAuthenticator =
   (find: ObjectFinder, apiAudiences: readonly string[], now: () => number): TokenAuthenticator =>
   (text, requestedAudiences) => {
     const token = parseBootstrapToken(text);
-    const secret = token && find("secrets", BOOTSTRAP_NAMESPACE, bootstrapSecretName(token.id));
+    if (!token) return undefined;
+    const secret = find("secrets", BOOTSTRAP_NAMESPACE, bootstrapSecretName(token.id));
     const login = secret && bootstrapLogin(secret, now());
     if (!login || login.id !== token.id || !constantTimeEqual(login.secret, token.secret)) return undefined;
+
     const audiences = apiAudiences.filter((audience) => requestedAudiences.includes(audience));
-    return audiences.length > 0
-      ? { user: { name: `system:bootstrap:${token.id}`, groups: login.groups }, audiences }
-      : undefined;
+    if (audiences.length === 0) return undefined;
+    return { user: { name: `system:bootstrap:${token.id}`, groups: login.groups }, audiences };
   };
 
 function constantTimeEqual(expected: string, actual: string): boolean {

@@ -32,8 +32,13 @@ export interface Issuer {
 }
 
 const ECDSA_WITH_SHA256 = sequence([oid("1.2.840.10045.4.3.2")]);
+/** The context-specific tags of a certificate's optional fields. */
+const VERSION_TAG = 0;
+const EXTENSIONS_TAG = 3;
+/** Marks an element that contains other elements. */
+const IS_COMPOUND = true;
 /** X.509 encodes version 3 as the number 2. */
-const VERSION_3 = context(0, unsigned(Buffer.from([2])), true);
+const VERSION_3 = context(VERSION_TAG, unsigned(Buffer.from([2])), IS_COMPOUND);
 
 export function parseIssuer({ cert }: KeyAndCert): Issuer {
   const { subject, keyId, notAfter } = readCertificate(new X509Certificate(cert));
@@ -43,8 +48,8 @@ export function parseIssuer({ cert }: KeyAndCert): Issuer {
 /** Encodes a time as `YYYYMMDDhhmmssZ`, or with a two-digit year until 2049 (RFC 5280). */
 function encodeTime(date: Date): Buffer {
   const text = date.toISOString().replace(/\.\d+|[-:T]/g, "");
-  const isShort = date.getUTCFullYear() < 2050;
-  return element(isShort ? TAG.utcTime : TAG.generalizedTime, [Buffer.from(isShort ? text.slice(2) : text)]);
+  if (date.getUTCFullYear() < 2050) return element(TAG.utcTime, [Buffer.from(text.slice(2))]);
+  return element(TAG.generalizedTime, [Buffer.from(text)]);
 }
 
 const encodeExtension = ({ type, critical, value }: CertificateExtension): Buffer =>
@@ -60,7 +65,7 @@ export function writeCertificate(key: string | KeyObject, issuer: Buffer, conten
     sequence([encodeTime(contents.notBefore), encodeTime(contents.notAfter)]),
     contents.subject,
     contents.key.export({ format: "der", type: "spki" }),
-    context(3, sequence(contents.extensions.map(encodeExtension)), true),
+    context(EXTENSIONS_TAG, sequence(contents.extensions.map(encodeExtension)), IS_COMPOUND),
   ]);
   return sequence([toBeSigned, ECDSA_WITH_SHA256, bitString(sign("sha256", toBeSigned, key))]);
 }

@@ -9,14 +9,10 @@ export const NO_SNIFF = { "x-content-type-options": "nosniff" } as const;
 /** Builds the 403 for a request that an authorizer refused. Source: apiserver responsewriters.ForbiddenStatusError. */
 export function forbiddenStatusError(attributes: AuthorizationAttributes, reason: string): ApiError {
   const message = forbiddenMessage(attributes).replace(/[&<>]/g, (c) => HTML[c]);
-  const groupResource = isNonResourceRequest(attributes)
-    ? { group: "", resource: "" }
-    : { group: attributes.group, resource: attributes.resource };
-  const error = forbidden(
-    groupResource,
-    isNonResourceRequest(attributes) ? "" : attributes.name,
-    reason ? `${message}: ${reason}` : message,
-  );
+  const { group, resource, name } = isNonResourceRequest(attributes)
+    ? { group: "", resource: "", name: "" }
+    : attributes;
+  const error = forbidden({ group, resource }, name, reason ? `${message}: ${reason}` : message);
   return new ApiError(error.status, NO_SNIFF);
 }
 

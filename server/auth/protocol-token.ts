@@ -17,13 +17,16 @@ export function protocolToken(header: string | undefined): ProtocolToken | "malf
   const protocols = (header ?? "").split(",").map((protocol) => protocol.trim());
   const tokenProtocols = protocols.filter((protocol) => protocol.startsWith(PREFIX));
   if (tokenProtocols.length === 0) return undefined;
-  const otherProtocols = protocols.filter((protocol) => !protocol.startsWith(PREFIX));
+  if (tokenProtocols.length > 1) return "malformed";
+
   const encoded = tokenProtocols[0].slice(PREFIX.length);
-  if (tokenProtocols.length > 1 || !/^[\w-]*$/.test(encoded)) return "malformed";
+  const isBase64Url = /^[\w-]*$/.test(encoded);
+  if (!isBase64Url) return "malformed";
   const bytes = Buffer.from(encoded, "base64url");
   if (!isUtf8(bytes)) return "malformed";
   if (bytes.length === 0) return undefined;
-  return otherProtocols.length === 0
-    ? "malformed"
-    : { token: bytes.toString("utf8"), protocols: otherProtocols.join(",") };
+
+  const otherProtocols = protocols.filter((protocol) => !protocol.startsWith(PREFIX));
+  if (otherProtocols.length === 0) return "malformed";
+  return { token: bytes.toString("utf8"), protocols: otherProtocols.join(",") };
 }

@@ -26,13 +26,15 @@ export function readTokenFile(content: string | Uint8Array, file: string): Map<s
 function* parseCsvRecords(text: string, file: string): Generator<readonly string[]> {
   let record: string[] = [];
   FIELD.lastIndex = 0;
+  // If the text ends in a comma, the unfinished record still needs its last, empty field.
   while (FIELD.lastIndex < text.length || record.length > 0) {
     const match = FIELD.exec(text);
     if (!match) throw new Error(`token file '${file}' is no CSV: a quote where none can be`);
     const [, quoted, unquoted = "", separator] = match;
     record.push(quoted?.replaceAll('""', '"') ?? unquoted);
     if (separator === ",") continue;
-    if (record.length > 1 || record[0] !== "" || quoted !== undefined) yield record;
+    const isEmptyLine = record.length === 1 && record[0] === "" && quoted === undefined;
+    if (!isEmptyLine) yield record;
     record = [];
   }
 }

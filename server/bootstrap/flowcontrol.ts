@@ -19,6 +19,7 @@ import { seed, seedManager, seedMetadata } from "../pipeline/seed.js";
 import type { Services } from "../pipeline/types.js";
 
 const API_VERSION = "flowcontrol.apiserver.k8s.io/v1";
+/** The field managers of the objects' specs, and of their statuses. */
 const PRODUCER = "api-priority-and-fairness-config-producer-v1";
 const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
 const CONDITION_PATH = 'f:status f:conditions k:{"type":"Dangling"}';
@@ -68,12 +69,16 @@ function bootstrapObject(
   ];
   const managedFields = [seedManager(services, PRODUCER, API_VERSION, ownedPaths)];
   const metadata = seedMetadata(services, name, { generation: 1, annotations: { [AUTOUPDATE]: "true" } });
-  if (!("priorityLevelConfiguration" in spec)) return { metadata: { ...metadata, managedFields }, spec, status: {} };
+  const isFlowSchema = "priorityLevelConfiguration" in spec;
+  if (!isFlowSchema) return { metadata: { ...metadata, managedFields }, spec, status: {} };
+
+  // A FlowSchema also has the Dangling condition, which tells whether its priority level is missing.
   const fields = [
     `${CONDITION_PATH} .`,
     ...["lastTransitionTime", "message", "reason", "status", "type"].map((f) => `${CONDITION_PATH} f:${f}`),
   ];
   managedFields.unshift(seedManager(services, CONSUMER, API_VERSION, fields, "Apply"));
   const object: FlowSchema = { metadata: { ...metadata, managedFields }, spec };
-  return { ...object, status: { conditions: [danglingCondition(object, true, services.now())] } };
+  const levelExists = true;
+  return { ...object, status: { conditions: [danglingCondition(object, levelExists, services.now())] } };
 }

@@ -12,6 +12,7 @@ const NONE: ReadonlySet<unknown> = new Set();
  */
 export function canonical(schema: KindSchema, value: unknown, kept: ReadonlySet<unknown> = NONE): unknown {
   if (!schema.builtIn) return canonicalCustom(schema, value as ApiObject, kept);
+  // The compiled decoders read their options from shared state, so set them for the duration of this call.
   fastDecodeState.storing = true;
   fastDecodeState.kept = kept.size > 0 ? kept : undefined;
   try {

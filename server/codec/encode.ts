@@ -32,15 +32,17 @@ export function encodeStored(object: object): Buffer {
 const CLOSING_BRACE_BYTE = 0x7d;
 const COMMA_BYTE = 0x2c;
 
+const MAX_CACHED_PREFIXES = 500;
 const prefixes = new Map<string, Buffer>();
 
+/** Returns `{"kind":…,"apiVersion":…`, without a closing brace. */
 function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
   const id = `${apiVersion} ${kind}`;
   let prefix = prefixes.get(id);
   if (!prefix) {
     prefix = Buffer.from(`{"kind":${stringify(kind)},"apiVersion":${stringify(apiVersion)}`);
     // Limit the cache's size, because the entries of deleted custom kinds would otherwise accumulate.
-    if (prefixes.size > 500) prefixes.clear();
+    if (prefixes.size > MAX_CACHED_PREFIXES) prefixes.clear();
     prefixes.set(id, prefix);
   }
   return prefix;

@@ -17,6 +17,7 @@ function memoizeByBody<T>(read: (text: string, body: Uint8Array) => T): (body: U
   };
 }
 
+/** Calls `read` now, and returns a function that returns its result or throws its error. */
 function captureOutcome<T>(read: () => T): () => T {
   try {
     const value = read();

@@ -24,7 +24,10 @@ export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""):
   return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: tracker.strict };
 }
 
-/** Decodes in fast mode. Returns undefined if the caller must retry with error tracking. */
+/**
+ * Decodes in fast mode. Returns undefined if the caller must retry with error tracking. With `counting`, the decoder
+ * also counts the keys that it sees, in `fastDecodeState`.
+ */
 export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean): unknown {
   fastDecodeState.counting = counting;
   fastDecodeState.keys = 0;

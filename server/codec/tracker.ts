@@ -31,10 +31,14 @@ const MAX_STRICT = 100;
  * keys. Type errors name only the struct and its field path, including embedded structs.
  */
 export class DecodeTracker {
+  /** The errors about unknown and duplicate fields. */
   readonly strict: string[] = [];
   readonly #seen = new Set<string>();
+  /** The path of the current value for strict errors, such as `spec.containers[0]`. */
   path = "";
+  /** The Go name of the current struct, for type errors. */
   struct = "";
+  /** The field names that lead to the current value, for type errors. */
   fields: readonly string[] = [];
   /**
    * The first type error. Decoding continues after it, because a later error from a custom unmarshaller would be

@@ -47,15 +47,17 @@ function needsYaml(value: ExactJson): boolean {
   if (value === null || typeof value !== "object" || value instanceof RawText) return false;
   if (Array.isArray(value)) return value.some(needsYaml);
   const entries = value instanceof JsonEntries ? value.list : Object.entries(value);
-  return new Set(entries.map(([key]) => key)).size < entries.length || entries.some(([, item]) => needsYaml(item));
+  const hasDuplicateKeys = new Set(entries.map(([key]) => key)).size < entries.length;
+  return hasDuplicateKeys || entries.some(([, item]) => needsYaml(item));
 }
 
 /** Reads the first document. Throws DecodeError: `yaml: line 3: …`. */
 export async function yamlToJson(input: string | Uint8Array): Promise<YamlJson> {
   const source = decodeSource(input);
   const isJson = source.error === undefined && source.text.startsWith("{");
+  if (!isJson) return readYaml(source);
   // Remove the four NULs with which `decodeSource` pads the text.
-  return (isJson ? jsonInYaml(source.text.slice(0, -4)) : undefined) ?? readYaml(source);
+  return jsonInYaml(source.text.slice(0, -4)) ?? readYaml(source);
 }
 
 /** Whether a value contains raw JSON that was too deeply nested to parse. */

@@ -11,13 +11,18 @@ interface Login {
 const VERSION = 5;
 /** The version of the username/password exchange. */
 const LOGIN_VERSION = 1;
+// The authentication methods.
 const NO_LOGIN = 0;
 const PASSWORD = 2;
 const NO_ACCEPTABLE_METHODS = 0xff;
 const CONNECT = 1;
+// The address types.
 const IPV4 = 1;
 const DOMAIN_NAME = 3;
 const IPV6 = 4;
+
+const ADDRESS_BYTES: Readonly<Record<number, number>> = { [IPV4]: 4, [IPV6]: 16 };
+const PORT_BYTES = 2;
 
 /** The messages for reply codes 1 to 8. */
 const REPLY_ERRORS = [
@@ -38,6 +43,7 @@ export async function socksHandshake(
   { host, port }: { readonly host: string; readonly port: number },
   login?: Login,
 ): Promise<void> {
+  // Agree on an authentication method.
   const methods = login ? [NO_LOGIN, PASSWORD] : [NO_LOGIN];
   socket.write(Buffer.from([VERSION, methods.length, ...methods]));
   const [version, method] = await reader.readBytes(2);
@@ -45,16 +51,17 @@ export async function socksHandshake(
   if (method === NO_ACCEPTABLE_METHODS) throw new Error("no acceptable authentication methods");
   if (login && method === PASSWORD) await logIn(socket, reader, login);
   else if (method !== NO_LOGIN) throw new Error(`unsupported authentication method ${method}`);
-  // The third byte is reserved, and the port is big-endian.
+
+  // Request the connection. The third byte is reserved, and the port is big-endian.
   socket.write(Buffer.from([VERSION, CONNECT, 0, ...addressBytes(host), port >> 8, port & 0xff]));
   const [replyVersion, status = 0, , addressType = 0] = await reader.readBytes(4);
   checkVersion(replyVersion);
   if (status !== 0) throw new Error(`unknown error ${REPLY_ERRORS[status - 1] ?? `unknown code: ${status}`}`);
-  // skip the proxy's bound address and port
-  const sizes: Readonly<Record<number, number>> = { [IPV4]: 4, [IPV6]: 16 };
-  const size = addressType === DOMAIN_NAME ? (await reader.readBytes(1))[0] : sizes[addressType];
+
+  // Skip the rest of the reply: the proxy's bound address and port. A domain name starts with its length.
+  const size = addressType === DOMAIN_NAME ? (await reader.readBytes(1))[0] : ADDRESS_BYTES[addressType];
   if (size === undefined) throw new Error(`unknown address type ${addressType}`);
-  await reader.readBytes(size + 2);
+  await reader.readBytes(size + PORT_BYTES);
 }
 
 function checkVersion(version: number | undefined): void {

@@ -26,23 +26,19 @@ export const oneOf = (list: readonly string[]): string =>
 /** Throws for an unknown option name. Returns the options without undefined values. */
 export function checkOptionNames(options: object, allowed: readonly string[]): Readonly<Record<string, unknown>> {
   const input = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
-  for (const name of Object.keys(input))
-    if (!allowed.includes(name))
-      throw invalidFault(
-        `there is no option ${name}, only ${oneOf(allowed)}${didYouMean(name, allowed).replace(/^ /, ". ")}`,
-      );
-  return input;
+  const unknownName = Object.keys(input).find((name) => !allowed.includes(name));
+  if (unknownName === undefined) return input;
+  // The suggestion is empty or starts with a space. Put a full stop before it.
+  const suggestion = didYouMean(unknownName, allowed).replace(/^ /, ". ");
+  throw invalidFault(`there is no option ${unknownName}, only ${oneOf(allowed)}${suggestion}`);
 }
 
 export function checkInteger(name: string, value: unknown, min: number, max?: number): void {
-  if (
-    value === undefined ||
-    (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= (max ?? Number.POSITIVE_INFINITY))
-  )
-    return;
-  throw invalidFault(
-    `${name} must be a whole number, ${max === undefined ? `${min} or more` : `from ${min} to ${max}`}`,
-  );
+  if (value === undefined) return;
+  const isInteger = typeof value === "number" && Number.isSafeInteger(value);
+  if (isInteger && value >= min && value <= (max ?? Number.POSITIVE_INFINITY)) return;
+  const range = max === undefined ? `${min} or more` : `from ${min} to ${max}`;
+  throw invalidFault(`${name} must be a whole number, ${range}`);
 }
 
 export function checkStrings(input: Readonly<Record<string, unknown>>, names: readonly string[]): void {

@@ -68,6 +68,7 @@ export function createFaultError(
   );
 }
 
+/** Returns the error that a real API server typically sends with this code, if there is one. */
 function defaultError(code: number, { verb, group, resource, name }: Selectable): ApiError | undefined {
   const groupResource = { group, resource };
   switch (code) {

@@ -72,10 +72,10 @@ export class Faults<Target, Effect> {
    */
   choose(target: Target, onlyId?: string): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
-      if ((onlyId === undefined || onlyId === entry.id) && this.shouldTrigger(entry, target)) {
-        this.adjustHits(entry, 1);
-        return { id: entry.id, effect: entry.rule.effect, undo: () => this.adjustHits(entry, -1) };
-      }
+      if (onlyId !== undefined && onlyId !== entry.id) continue;
+      if (!this.shouldTrigger(entry, target)) continue;
+      this.adjustHits(entry, 1);
+      return { id: entry.id, effect: entry.rule.effect, undo: () => this.adjustHits(entry, -1) };
     }
     return undefined;
   }
@@ -84,8 +84,9 @@ export class Faults<Target, Effect> {
     const wasExhausted = isExhausted(entry);
     entry.hits += delta;
     // If the fault has been removed since the hit, `activeCount` already excludes it and must not change.
-    if (wasExhausted !== isExhausted(entry) && this.entries.get(entry.id) === entry)
-      this.activeCount += wasExhausted ? 1 : -1;
+    const isRemoved = this.entries.get(entry.id) !== entry;
+    if (isRemoved) return;
+    if (wasExhausted !== isExhausted(entry)) this.activeCount += wasExhausted ? 1 : -1;
   }
 
   /** Decides whether the target triggers the fault. A match first uses up one of the fault's remaining skips. */

@@ -71,6 +71,7 @@ export function compileRequestSelection(
       return patterns.some((matches) => matches(text));
     });
   };
+
   add(verb, (request) => request.verb);
   if (resource !== undefined) {
     const wanted = [resource].flat().map((text) => compileResourceMatcher(text, kinds));

@@ -32,6 +32,7 @@ export function createStaleStore(store: Store, revision: number): StaleStore {
       return store.compacted;
     },
     get(key) {
+      // Only `list` can read an old revision. If the key exists, it is the first entry with that prefix.
       const [first] = list(key, { limit: 1 }).entries;
       return first?.key === key ? first : undefined;
     },

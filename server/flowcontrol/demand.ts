@@ -8,10 +8,13 @@ import type { SeatDemand } from "./shares.js";
 const SMOOTHING_COEFFICIENT = 0.977;
 
 export class Demand implements SeatDemand {
+  /** The highest demand in the last completed period. */
   peak = 0;
+  /** A moving estimate of the demand over the completed periods. */
   smoothed = 0;
   private current = 0;
   private periodPeak = 0;
+  /** The integrals over time of the demand and of its square, in the current period. */
   private sum = 0;
   private sumOfSquares = 0;
   private periodStart: number;
@@ -43,6 +46,7 @@ export class Demand implements SeatDemand {
     // The smoothed demand rises at once, but decays exponentially.
     this.smoothed = Math.max(envelope, oldWeight * this.smoothed + (1 - oldWeight) * envelope);
     this.peak = this.periodPeak;
+
     this.periodStart = now;
     this.periodPeak = this.current;
     this.sum = 0;

@@ -24,16 +24,16 @@ const isWildcard = (list: readonly string[] | null | undefined): boolean => list
 const matchesValue = (list: readonly string[] | null | undefined, value: string): boolean =>
   isWildcard(list) || list?.includes(value) === true;
 
+const coversAllResources = (rule: ResourcePolicyRule): boolean =>
+  rule.clusterScope === true && [rule.verbs, rule.apiGroups, rule.resources, rule.namespaces].every(isWildcard);
+const coversAllPaths = (rule: NonResourcePolicyRule): boolean =>
+  isWildcard(rule.verbs) && isWildcard(rule.nonResourceURLs);
+
 export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
   rules.map((rule) => ({
     ...rule,
     matchesAllRequests:
-      rule.resourceRules?.some(
-        (entry) =>
-          entry.clusterScope === true &&
-          [entry.verbs, entry.apiGroups, entry.resources, entry.namespaces].every(isWildcard),
-      ) === true &&
-      rule.nonResourceRules?.some((entry) => isWildcard(entry.verbs) && isWildcard(entry.nonResourceURLs)) === true,
+      (rule.resourceRules ?? []).some(coversAllResources) && (rule.nonResourceRules ?? []).some(coversAllPaths),
   }));
 
 /** Whether a rule has the user as a subject. */

@@ -12,8 +12,14 @@ export function dealHand(schema: string, flow: string, queues: number, size: num
     drawn.push(Number(remainingHash % BigInt(undrawnCount)));
     remainingHash /= BigInt(undrawnCount);
   }
-  // Each drawn number is a position among the queues that were still left. Convert it to an index among all queues.
-  return drawn.map((index, at) =>
-    drawn.slice(0, at).reduceRight((queue, earlierDraw) => (queue >= earlierDraw ? queue + 1 : queue), index),
-  );
+
+  // Each drawn number is a position among the queues that were still left. Convert it to an index among all queues, by
+  // putting the earlier draws back in reverse order.
+  return drawn.map((position, draw) => {
+    let queue = position;
+    for (let earlier = draw - 1; earlier >= 0; earlier--) {
+      if (queue >= drawn[earlier]) queue++;
+    }
+    return queue;
+  });
 }

@@ -2,6 +2,7 @@
 export interface AcceptClause {
   readonly type: string;
   readonly subtype: string;
+  /** The client's preference ("quality"). Higher is better, and the default is 1. */
   readonly q: number;
   readonly params: Readonly<Record<string, string>>;
 }
@@ -13,7 +14,11 @@ function parseClause(part: string): AcceptClause | undefined {
   const [range = "", ...raw] = trim(part).split(";");
   const [first = "", subtype = "", ...extraParts] = range.split("/");
   const type = trim(first);
-  if (extraParts.join("/") !== "" || (subtype === "" && type !== "*")) return undefined;
+  const hasExtraParts = extraParts.join("/") !== "";
+  // A bare `*` is short for `*/*`.
+  const lacksSubtype = subtype === "" && type !== "*";
+  if (hasExtraParts || lacksSubtype) return undefined;
+
   const params: Record<string, string> = Object.create(null);
   let q = 1;
   for (const param of raw) {

@@ -17,6 +17,8 @@ function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: 
   reply.raw.detachSocket(socket);
   socket.unshift(head);
   socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: mockube\r\n\r\n");
+
+  // `open` holds a function to end each open connection.
   const stop = (): void => void socket.destroy();
   open.add(stop);
   socket.on("close", () => open.delete(stop));
@@ -41,13 +43,15 @@ export type ControlRoutes = Readonly<Record<string, ControlRoute>>;
 export async function serveControl(routes: ControlRoutes, call: NonResourceRequest): Promise<void> {
   const { parts, query, request, reply } = call;
   const name = parts.slice(1).join("/");
-  const route = Object.hasOwn(routes, `${request.method} ${name}`) ? routes[`${request.method} ${name}`] : undefined;
+  const routeKey = `${request.method} ${name}`;
+  const route = Object.hasOwn(routes, routeKey) ? routes[routeKey] : undefined;
   const response = await route?.(query, (request.body as Buffer | undefined) ?? Buffer.alloc(0));
   if (response instanceof ConnectionHijack) return hijackConnection(response, call);
   if (response instanceof Readable) return void reply.header("content-type", "application/x-ndjson").send(response);
   if (response) return sendRawJson(reply, response);
-  if (Object.keys(routes).some((key) => key.endsWith(` ${name}`))) throw methodNotSupported();
-  throw unknownResource();
+
+  const existsForOtherMethod = Object.keys(routes).some((key) => key.endsWith(` ${name}`));
+  throw existsForOtherMethod ? methodNotSupported() : unknownResource();
 }
 
 /** Returns a query parameter, or throws a 400 if it is missing. */

@@ -36,16 +36,19 @@ export async function dispatch(server: DispatchServices, resourceRequest: Resour
   const call = new ResourceCall(server, resourceRequest, kind, kind.schema.builtIn ? BUILT_IN_ROUTING : CUSTOM_ROUTING);
   checkPath(kind, call.path);
   call.warnOfDeprecation();
-  return findHandler(call)(call);
+  const handler = findHandler(call);
+  return handler(call);
 }
 
 /** Throws 404 for a path that no object of the kind can have. */
 function checkPath(kind: Kind, { inNamespace, name, rest, subresource }: ResourcePath): void {
+  const lacksNamespace = kind.namespaced && !inNamespace;
   if (!kind.namespaced && inNamespace) throw unknownResource();
-  if (kind.namespaced && !inNamespace && name) throw unknownResource();
+  if (lacksNamespace && name) throw unknownResource();
+  // Only a proxy path may continue after the subresource.
   if (rest && subresource !== "proxy") throw unknownResource();
   // A kind with a single verb, such as TokenReview, can only be created, so only its collection path exists.
-  if (kind.verbs?.length === 1 && (name || (kind.namespaced && !inNamespace))) throw unknownResource();
+  if (kind.verbs?.length === 1 && (name || lacksNamespace)) throw unknownResource();
 }
 
 function findHandler(call: ResourceCall): ResourceHandler {
@@ -56,6 +59,7 @@ function findHandler(call: ResourceCall): ResourceHandler {
     return HANDLERS[checkVerb(call, "list", kind.verbs)];
   }
   if (!path.name && !path.subresource) return HANDLERS[findCollectionVerb(call)];
+
   routing.checkNamespace(call);
   const verb = OBJECT_VERBS[method];
   if (!path.subresource) return HANDLERS[checkVerb(call, verb, kind.verbs)];

@@ -47,6 +47,7 @@ export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
     crc = combineCrc32(crc, part.crc, part.length);
     length += part.length;
   }
+  // The trailer holds the CRC and the uncompressed length, modulo 2^32.
   const trailer = Buffer.allocUnsafe(8);
   trailer.writeUInt32LE(crc, 0);
   trailer.writeUInt32LE(length >>> 0, 4);
@@ -84,7 +85,8 @@ const POWERS: number[] = [];
 function combineCrc32(first: number, second: number, secondLength: number): number {
   // Advance the first CRC over `secondLength` zero bytes, one power of two at a time.
   let shifted = first;
-  for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2))
+  for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2)) {
     if (rest & 1) shifted = multiply(POWERS[k], shifted);
+  }
   return (shifted ^ second) >>> 0;
 }

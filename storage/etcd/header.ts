@@ -25,6 +25,7 @@ export const responseHeader = (revision: number): ResponseHeader =>
 /** The version of a key. The store does not count changes, so it is 1 for a new key and 2 for a changed one. */
 export const keyVersion = ({ created, revision }: KeyValue): bigint => (created === revision ? 1n : 2n);
 
+/** Converts a stored entry to etcd's message. Without a codec, the value is left empty, as for a keys-only request. */
 export const toKeyValueMessage = (entry: KeyValue, codec?: ValueCodec): KeyValueMessage =>
   create(KeyValueSchema, {
     key: Buffer.from(entry.key),

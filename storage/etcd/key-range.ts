@@ -25,10 +25,11 @@ export function decodeKey(key: Uint8Array): string {
 const isUnbounded = (end: Uint8Array): boolean => end.length === 1 && end[0] === 0;
 
 /** Whether the range is a prefix query, meaning that `rangeEnd` is `key` with its last byte incremented. */
-const isPrefix = ({ key, rangeEnd }: KeyRange): boolean =>
-  key.length > 0 &&
-  rangeEnd.length === key.length &&
-  rangeEnd.every((byte, i) => byte === key[i] + Number(i === key.length - 1));
+function isPrefix({ key, rangeEnd }: KeyRange): boolean {
+  if (key.length === 0 || rangeEnd.length !== key.length) return false;
+  const lastIndex = key.length - 1;
+  return rangeEnd.every((byte, i) => byte === (i === lastIndex ? key[i] + 1 : key[i]));
+}
 
 /**
  * Returns a prefix that all keys in the range share. It is shortened if it would end in the middle of a UTF-8

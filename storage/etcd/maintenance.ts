@@ -20,19 +20,21 @@ export function createMaintenanceService({ store, codec, size }: EtcdOptions): G
       const snapshotHeader = header();
       const send = async (blob: Buffer, remaining: number): Promise<void> => {
         const piece = { header: snapshotHeader, blob, remainingBytes: BigInt(remaining), version: STORAGE_VERSION };
-        if (!call.write(piece) && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
+        const hasRoom = call.write(piece);
+        if (!hasRoom && !call.cancelled) await Promise.race([once(call, "drain"), once(call, "cancelled")]);
       };
-      for (let offset = 0; offset < file.length && !call.cancelled; offset += SNAPSHOT_CHUNK_BYTES)
-        await send(
-          file.subarray(offset, offset + SNAPSHOT_CHUNK_BYTES),
-          Math.max(file.length - offset - SNAPSHOT_CHUNK_BYTES, 0),
-        );
+
+      for (let offset = 0; offset < file.length && !call.cancelled; offset += SNAPSHOT_CHUNK_BYTES) {
+        const end = Math.min(offset + SNAPSHOT_CHUNK_BYTES, file.length);
+        await send(file.subarray(offset, end), file.length - end);
+      }
       await send(snapshotChecksum(file), 0);
       call.end();
     } catch (error) {
       if (!call.cancelled) call.emit("error", asEtcdError(error));
     }
   };
+
   return implement(Maintenance, {
     // Never report alarms. etcd raises them for an exhausted quota or a corrupt member.
     alarm: unary(() => ({ header: header() })),

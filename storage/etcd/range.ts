@@ -4,13 +4,12 @@ import {
   type RangeResponse,
   RangeResponseSchema,
   RangeRequest_SortOrder as SortOrder,
+  RangeRequest_SortTarget as SortTarget,
 } from "../../api/grpc/generated/etcd/api/etcdserverpb/rpc_pb.js";
 import type { KeyValue, Store } from "../store.js";
 import { keyVersion, responseHeader, toKeyValueMessage } from "./header.js";
 import { readRange } from "./key-range.js";
 import type { ValueCodec } from "./types.js";
-
-const SORT_TARGET_VALUE = 4;
 
 const byNumber = (getNumber: (entry: KeyValue) => number | bigint) => (a: KeyValue, b: KeyValue) =>
   Number(getNumber(a)) - Number(getNumber(b));
@@ -24,19 +23,26 @@ function sortEntries(
   { sortOrder, sortTarget }: RangeRequest,
   codec: ValueCodec,
 ): readonly KeyValue[] {
-  const values = new Map(
-    sortTarget === SORT_TARGET_VALUE ? entries.map((entry) => [entry, codec.toEtcdValue(entry)]) : [],
-  );
-  // Indexed by etcd's SortTarget: key, version, create revision, mod revision, value.
-  const compare = [
-    undefined,
-    byNumber(keyVersion),
-    byNumber((entry) => entry.created),
-    byNumber((entry) => entry.revision),
-    (a: KeyValue, b: KeyValue) => (values.get(a) as Buffer).compare(values.get(b) as Buffer),
-  ][sortTarget];
-  const inOrder = compare ? [...entries].sort(compare) : entries;
-  return sortOrder === SortOrder.DESCEND ? [...inOrder].reverse() : inOrder;
+  const ascending = sortAscending(entries, sortTarget, codec);
+  return sortOrder === SortOrder.DESCEND ? ascending.toReversed() : ascending;
+}
+
+function sortAscending(entries: readonly KeyValue[], target: SortTarget, codec: ValueCodec): readonly KeyValue[] {
+  switch (target) {
+    case SortTarget.VERSION:
+      return entries.toSorted(byNumber(keyVersion));
+    case SortTarget.CREATE:
+      return entries.toSorted(byNumber((entry) => entry.created));
+    case SortTarget.MOD:
+      return entries.toSorted(byNumber((entry) => entry.revision));
+    case SortTarget.VALUE:
+      return entries
+        .map((entry) => ({ entry, value: codec.toEtcdValue(entry) }))
+        .sort((a, b) => a.value.compare(b.value))
+        .map(({ entry }) => entry);
+    default:
+      return entries;
+  }
 }
 
 /** Whether a revision is within bounds. A bound of 0 means no limit. */

@@ -8,13 +8,15 @@ import { KeyValueSchema } from "../../api/grpc/generated/etcd/api/mvccpb/kv_pb.j
 import type { Store } from "../store.js";
 import { readBolt } from "./bolt/read.js";
 import { type BucketEntries, writeBolt } from "./bolt/write.js";
-import { toKeyValueMessage } from "./header.js";
+import { MEMBER, toKeyValueMessage } from "./header.js";
 import type { ValueCodec } from "./types.js";
 
 /** The version of etcd that uses this data format. */
 export const STORAGE_VERSION = "3.6.0";
 const CHECKSUM_BYTES = 32;
 const SECTOR_BYTES = 512;
+/** The length of an encoded revision. The revision of a deletion ("tombstone") has an extra marker byte. */
+const REVISION_BYTES = 17;
 
 /** The other buckets of etcd. They are empty in a snapshot of a cluster without users, leases and alarms. */
 const EMPTY_BUCKETS = ["alarm", "auth", "authRoles", "authUsers", "cluster", "lease", "members", "members_removed"];
@@ -40,7 +42,7 @@ export function writeSnapshot(store: Store, codec: ValueCodec): Buffer {
     ["finishedCompactRev", compacted],
     ["scheduledCompactRev", compacted],
     ["storageVersion", Buffer.from(STORAGE_VERSION)],
-    ["term", encodeUint64(2)],
+    ["term", encodeUint64(Number(MEMBER.term))],
   ].map(([name, value]) => [Buffer.from(name), value as Buffer]);
   return writeBolt({ key: keys, meta, ...Object.fromEntries(EMPTY_BUCKETS.map((name) => [name, []])) });
 }
@@ -60,14 +62,15 @@ export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
   const data = hasChecksum ? file.subarray(0, -CHECKSUM_BYTES) : file;
   if (hasChecksum && !snapshotChecksum(data).equals(file.subarray(-CHECKSUM_BYTES)))
     throw new Error("the snapshot is damaged: its checksum does not match");
+
   const latestByKey = new Map<string, SnapshotKeyValue>();
   for (const { key: revision, value } of readBolt(data, "key")) {
     const { key: bytes, value: content } = fromBinary(KeyValueSchema, value);
     const key = Buffer.from(bytes).toString();
     latestByKey.delete(key);
-    // Skip tombstones, which have a marker byte after the 17-byte revision. Also skip entries with an empty key, which
-    // only advance the revision.
-    if (revision.length === 17 && key !== "") latestByKey.set(key, { key, value: Buffer.from(content) });
+    const isTombstone = revision.length !== REVISION_BYTES;
+    // An entry with an empty key only advances the revision.
+    if (!isTombstone && key !== "") latestByKey.set(key, { key, value: Buffer.from(content) });
   }
   return [...latestByKey.values()];
 }

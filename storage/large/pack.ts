@@ -1,4 +1,6 @@
-/** Events are written by the thousand and seldom read, so their bytes are compressed together in packs. */
+/**
+ * Kubernetes Events are written by the thousand and seldom read, so their bytes are compressed in groups called packs.
+ */
 import { brotliCompress, brotliDecompressSync, constants } from "node:zlib";
 import type { StoredEntry } from "../entry.js";
 
@@ -73,21 +75,24 @@ export class Packer {
     const entries = this.#waiting;
     this.#waiting = [];
     this.#bytes = 0;
-    let end = 0;
-    const ends = Uint32Array.from(entries, ({ size }) => (end += size));
-    brotliCompress(
-      Buffer.concat(
-        entries.map(({ bytes }) => bytes),
-        end,
-      ),
-      { params: PARAMS },
-      (error, compressed) => {
-        // If compression fails, for example for lack of memory, leave the entries uncompressed.
-        if (error) return;
-        const pack = new Pack(compressed, ends);
-        for (const [index, entry] of entries.entries()) entry.moveTo({ pack, index });
-        this.onPacked(entries.length);
-      },
+
+    const ends = new Uint32Array(entries.length);
+    let totalBytes = 0;
+    for (let i = 0; i < entries.length; i++) {
+      totalBytes += entries[i].size;
+      ends[i] = totalBytes;
+    }
+    const uncompressed = Buffer.concat(
+      entries.map(({ bytes }) => bytes),
+      totalBytes,
     );
+
+    brotliCompress(uncompressed, { params: PARAMS }, (error, compressed) => {
+      // If compression fails, for example for lack of memory, leave the entries uncompressed.
+      if (error) return;
+      const pack = new Pack(compressed, ends);
+      for (const [index, entry] of entries.entries()) entry.moveTo({ pack, index });
+      this.onPacked(entries.length);
+    });
   }
 }

@@ -8,8 +8,9 @@ import { totalmem } from "node:os";
 const MIB = 1024 * 1024;
 /** Smaller files are fast enough to read on demand. */
 const LARGE_BYTES = 256 * MIB;
+const BUFFER_BYTES = 4 * MIB;
 /** One readv call refills the same buffer many times, so that reading continues while the main thread is blocked. */
-const [BUFFER_BYTES, FILLS] = [4 * MIB, 400];
+const FILLS_PER_READ = 400;
 
 /**
  * Starts reading the file in the background, and returns a function that stops. Call that function only after the
@@ -19,8 +20,9 @@ export function readAhead(file: string, largeBytes = LARGE_BYTES): () => void {
   const { size } = statSync(file);
   // A file that does not fit in the page cache would only evict other data.
   if (size < largeBytes || size > totalmem() / 2) return () => {};
+
   const descriptor = openSync(file, "r");
-  const buffers = new Array<Buffer>(FILLS).fill(Buffer.allocUnsafe(BUFFER_BYTES));
+  const buffers = new Array<Buffer>(FILLS_PER_READ).fill(Buffer.allocUnsafe(BUFFER_BYTES));
   let isClosed = false;
   // read errors are ignored here, because SQLite reports them when it reads the file
   const read = (from: number): void =>

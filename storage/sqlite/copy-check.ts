@@ -19,10 +19,13 @@ export function checkCopiedFile(
     movedTo === undefined
       ? []
       : [`${file} replaced another database file: the old ${path.basename(file)}-wal was moved to ${movedTo}`];
+
+  // The seal is a marker that ties a database file to its write-ahead log, or WAL (see seal.ts).
   const seal = readSeal(db);
   const isWalMissing = !walExists && seal !== undefined && !seal.isWhole;
-  // Check integrity only if the WAL is missing, or lacks the seal that ties it to the file (seal.ts).
+  // Check integrity only if a WAL that the file needs is missing, or if the WAL has no seal.
   if (!isWalMissing && !isUnsealed) return notices;
+
   const integrity = db.prepare("PRAGMA integrity_check(1)").pluck().get();
   if (integrity !== "ok")
     throw new StorageError(
@@ -30,6 +33,7 @@ export function checkCopiedFile(
       `${file} is damaged: ${String(integrity).replaceAll("\n", " ")}. Restore it from a backup (to make one, ${COPY_ADVICE}), or start over with another folder`,
     );
   if (!isWalMissing) return notices;
+
   const problem = `${file} was copied while mockube was running, without ${path.basename(file)}-wal`;
   if (db.prepare("SELECT count(*) FROM log").pluck().get() === 0)
     throw new StorageError("corrupt", `${problem}, and is empty: ${COPY_ADVICE}`);

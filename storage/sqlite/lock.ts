@@ -7,6 +7,11 @@ import { acquireGuard, type ReleaseGuard } from "./guard.js";
 
 const LOCK_ATTEMPTS = 6;
 
+function sleepSync(ms: number): void {
+  // Nothing ever notifies this buffer, so the wait always times out.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+}
+
 /**
  * Runs `action`, and retries for about 100 ms while the file is locked. The lock may be brief: another process may only
  * be testing it, or two processes that start together may have locked each other out.
@@ -17,13 +22,16 @@ export function retryWhileLocked<T>(action: () => T): T {
       return action();
     } catch (error) {
       if (!hasStorageCode(error, "locked") || attempt === LOCK_ATTEMPTS) throw error;
-      // Sleep synchronously for 5 to 30 ms.
-      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5 + Math.random() * 25);
+      // The delay is random, from 5 to 30 ms, so that competing processes retry at different times.
+      sleepSync(5 + Math.random() * 25);
     }
   }
 }
 
-/** Acquires the guard lock, and verifies that no process holds SQLite's lock. Throws StorageError: locked. */
+/**
+ * Acquires mockube's own lock on a database file (see guard.ts), and verifies that no process holds SQLite's lock.
+ * Throws a StorageError with the code `locked` otherwise.
+ */
 export const claimFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
   retryWhileLocked(() => {
     const release = acquireGuard(file);
@@ -32,17 +40,15 @@ export const claimFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
     throw lockedError(file);
   });
 
-/**
- * Whether another connection holds SQLite's lock, in which case a read-only connection gets SQLITE_BUSY. The test must
- * not touch the WAL of an unlocked file. Exclusive mode ensures that: a read-only descriptor cannot take the write
- * lock, so the connection fails first.
- */
+/** Whether another connection holds SQLite's lock, in which case a read-only connection gets SQLITE_BUSY. */
 export function isLockedBySqlite(file: string, { open }: SqliteDriver): boolean {
   // Do not open an empty file, because SQLite would delete its WAL.
   if (!statSync(file, { throwIfNoEntry: false })?.size) return false;
   try {
     const db = open(file, { readOnly: true });
     try {
+      // This test must not touch the WAL of an unlocked file. Exclusive mode needs the write lock, which a read-only
+      // descriptor cannot take, so the read below fails before it opens the WAL.
       db.pragma("locking_mode = EXCLUSIVE");
       db.pragma("schema_version");
     } finally {

@@ -82,10 +82,12 @@ class NodeSqliteStatementAdapter implements SqliteStatement {
     return this.#statement.all(...values.map(toParameter)).map(this.#mapRow);
   }
 
+  /** Makes the statement return each row as an array of values. */
   raw(): SqliteStatement {
     return this.#useArrayRows(rowValues);
   }
 
+  /** Makes the statement return only the first column of each row. */
   pluck(): SqliteStatement {
     return this.#useArrayRows((row) => rowValues(row)[0]);
   }

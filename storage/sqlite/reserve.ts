@@ -43,7 +43,8 @@ export class FileReserve implements DiskReserve {
   /** Creates the reserve file in the background, unless it exists or the disk is nearly full. */
   async fill(): Promise<void> {
     if (this.monitor?.findLoss()) return;
-    if (statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES || !this.#hasFreeSpace()) return;
+    const isFilled = statSync(this.#file, { throwIfNoEntry: false })?.size === RESERVE_BYTES;
+    if (isFilled || !this.#hasFreeSpace()) return;
     try {
       // Write directly to the final name instead of a temporary one, so that `release` can delete the file at any time.
       // If the write is interrupted, the next `fill` repeats it.

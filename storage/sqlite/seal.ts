@@ -43,8 +43,9 @@ const FIRST_CELL_POINTER_AT = 8;
 
 /** Reads the seal from a raw SQLite page. Returns undefined if the page does not hold a seal. */
 export function parseSealPage(page: Buffer): Seal | undefined {
-  if (page.length < MIN_PAGE_BYTES || page[0] !== TABLE_LEAF_PAGE || page.readUInt16BE(CELL_COUNT_AT) !== 1)
-    return undefined;
+  if (page.length < MIN_PAGE_BYTES) return undefined;
+  const isLeafWithOneRow = page[0] === TABLE_LEAF_PAGE && page.readUInt16BE(CELL_COUNT_AT) === 1;
+  if (!isLeafWithOneRow) return undefined;
   const textOffset = page.readUInt16BE(FIRST_CELL_POINTER_AT) + ROW_HEAD_BYTES;
   return parseSeal(page.toString("latin1", textOffset, textOffset + SEAL_BYTES));
 }
@@ -69,8 +70,11 @@ export function firstSeal(): Omit<Seal, "schema" | "made"> {
 const hasTable = (db: Database): boolean =>
   db.prepare("SELECT count(*) FROM sqlite_schema WHERE name = 'seal'").pluck().get() === 1;
 
-export const readSeal = (db: Database): Seal | undefined =>
-  hasTable(db) ? parseSeal((db.prepare("SELECT text FROM seal").pluck().get() as string | undefined) ?? "") : undefined;
+export function readSeal(db: Database): Seal | undefined {
+  if (!hasTable(db)) return undefined;
+  const text = db.prepare("SELECT text FROM seal").pluck().get() as string | undefined;
+  return parseSeal(text ?? "");
+}
 
 export function writeSeal(db: Database, seal: Omit<Seal, "schema" | "made">): void {
   // Files from earlier versions lack this table. Adding it is safe, because those versions ignore it.

@@ -23,9 +23,11 @@ export function enableIncrementalVacuum(db: Database): void {
 export function incrementalVacuum(db: Database, wal?: Wal): boolean {
   const free = readPragma(db, "freelist_count");
   if (free <= KEPT_PAGES) return false;
+
   wal?.beforeWrite();
   db.pragma(`incremental_vacuum(${STEP_PAGES})`);
   wal?.afterWrite(STEP_PAGES, 0);
+
   const freeAfter = readPragma(db, "freelist_count");
   if (freeAfter === free) return false;
   if (freeAfter > KEPT_PAGES) return true;
@@ -42,7 +44,8 @@ export function vacuumIfMostlyFree(db: Database): void {
   if (readPragma(db, "auto_vacuum") === INCREMENTAL) return;
   const free = readPragma(db, "freelist_count");
   const used = readPragma(db, "page_count") - free;
-  if (free <= Math.max(used, KEPT_PAGES) || used > REWRITABLE_PAGES) return;
+  const isMostlyFree = free > Math.max(used, KEPT_PAGES);
+  if (!isMostlyFree || used > REWRITABLE_PAGES) return;
   try {
     // Empty the WAL first. VACUUM changes the schema version, and an existing WAL would then no longer be recognized as
     // this file's (see seal.ts).

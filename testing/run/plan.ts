@@ -1,4 +1,4 @@
-/** Pure functions that compute the process's command line and environment. */
+/** Computes the command line and environment of the process that `mockube run` starts in place of a container. */
 import path from "node:path";
 import type { RunContainer } from "../../cluster/run/messages.js";
 
@@ -6,19 +6,23 @@ import type { RunContainer } from "../../cluster/run/messages.js";
  * Returns the container's arguments without its program, which the user's command replaces. If there is no `command`,
  * an absolute path at the start of `args` is taken to be the program, as passed to a wrapper entry point.
  */
-export const argumentsOf = ({ command, args }: Pick<RunContainer, "command" | "args">): readonly string[] =>
-  command.length > 0 ? [...command.slice(1), ...args] : args.slice(args[0]?.startsWith("/") ? 1 : 0);
+export function argumentsOf({ command, args }: Pick<RunContainer, "command" | "args">): readonly string[] {
+  if (command.length > 0) return [...command.slice(1), ...args];
+  const startsWithProgram = args[0]?.startsWith("/");
+  return startsWithProgram ? args.slice(1) : [...args];
+}
 
 export const isWithin = (file: string, folder: string): boolean => file === folder || file.startsWith(`${folder}/`);
+
+/** Matches an absolute path at the start of a text, or after `=`, a comma or white space. */
+const ABSOLUTE_PATH = /(?<=^|[=,\s])\/[^=,:\s]*/g;
 
 /**
  * Puts `root` before each path in the text that is in one of the mounts: `--cert-dir=/certs` becomes
  * `--cert-dir=ROOT/certs`.
  */
 export const withRoot = (text: string, root: string, mounts: readonly string[]): string =>
-  text.replace(/(?<=^|[=,\s])\/[^=,:\s]*/g, (file) =>
-    mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file,
-  );
+  text.replace(ABSOLUTE_PATH, (file) => (mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file));
 
 /** Variables that keep the host's values, because the container's values refer to files in its image. */
 const HOST_VARIABLES = ["PATH", "HOME", "LD_LIBRARY_PATH"];
@@ -36,14 +40,10 @@ export interface ProcessEnvOptions {
   readonly server?: URL | undefined;
 }
 
-/** Merges the container's environment into that of the user's shell. */
-export function processEnv(
-  hostEnv: NodeJS.ProcessEnv,
-  container: RunContainer,
-  { root, unmounted, kubeconfig, server }: ProcessEnvOptions,
-): NodeJS.ProcessEnv {
-  const containerEnv = Object.entries(container.env).filter(([name]) => !HOST_VARIABLES.includes(name));
-  const isProxied = !server && ["HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"].some((name) => hostEnv[name]);
+/** If the host uses an HTTP proxy, returns the variables that exempt the cluster's addresses from it. */
+function noProxyEnv(hostEnv: NodeJS.ProcessEnv, container: RunContainer): NodeJS.ProcessEnv {
+  const hasProxy = ["HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"].some((name) => hostEnv[name]);
+  if (!hasProxy) return {};
   const noProxy = [
     hostEnv.NO_PROXY ?? hostEnv.no_proxy,
     ".svc",
@@ -53,9 +53,20 @@ export function processEnv(
   ]
     .filter(Boolean)
     .join(",");
+  return { NO_PROXY: noProxy, no_proxy: noProxy };
+}
+
+/** Merges the container's environment into that of the user's shell. */
+export function processEnv(
+  hostEnv: NodeJS.ProcessEnv,
+  container: RunContainer,
+  { root, unmounted, kubeconfig, server }: ProcessEnvOptions,
+): NodeJS.ProcessEnv {
+  const containerEnv = Object.entries(container.env).filter(([name]) => !HOST_VARIABLES.includes(name));
+  const isOnPodNetwork = !server;
   return {
     ...hostEnv,
-    ...(isProxied && { NO_PROXY: noProxy, no_proxy: noProxy }),
+    ...(isOnPodNetwork && noProxyEnv(hostEnv, container)),
     HOSTNAME: container.hostname,
     // controller-runtime looks for the certificates of its webhooks below the temporary folder
     ...(unmounted.some((mount) => mount.startsWith("/tmp/")) && { TMPDIR: path.join(root, "tmp") }),
@@ -63,6 +74,7 @@ export function processEnv(
     KUBECONFIG: kubeconfig,
     ...Object.fromEntries(containerEnv.map(([name, value]) => [name, withRoot(value, root, unmounted)])),
     ...(server && {
+      // Remove the brackets around an IPv6 address.
       KUBERNETES_SERVICE_HOST: server.hostname.replace(/^\[|\]$/g, ""),
       KUBERNETES_SERVICE_PORT: server.port || "443",
     }),

@@ -27,6 +27,7 @@ export function resolveProgram([name = "", ...args]: readonly string[]): readonl
   const program = name.includes("/")
     ? findProgram(path.basename(name), path.resolve(path.dirname(name)))
     : findProgram(name, process.env.PATH ?? "");
+  // The exit codes 126 and 127 are those that a shell uses.
   if (!program && name.includes("/") && existsSync(name)) throw new UserError(`${name}: permission denied`, 126);
   if (!program) throw new UserError(`${name}: command not found`, 127);
   return [program, ...args];
@@ -45,8 +46,10 @@ export function startProcess(
     () => spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups }),
     { isGroupLeader: true },
   );
-  for (const stream of ["stdout", "stderr"] as const)
+  for (const stream of ["stdout", "stderr"] as const) {
     child[stream]?.on("data", (bytes: Buffer) => onOutput(stream, bytes)).pipe(process[stream], { end: false });
+  }
+
   const signal = (name: NodeJS.Signals): void => {
     try {
       if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, name);
@@ -54,18 +57,22 @@ export function startProcess(
       // the process group has already exited
     }
   };
+
   let isSignalled = false;
   let timer: NodeJS.Timeout | undefined;
-  // As in a container, descendants end with the main process. They get a grace period, because `go run` or a shell
-  // exits while the real program is still cleaning up.
+  // As in a container, descendants end with the main process. After a signal they get a grace period, because `go run`
+  // or a shell exits while the real program is still cleaning up.
   child.on("exit", () => {
-    timer = setTimeout(signal, isSignalled ? DESCENDANT_GRACE_MS : 0, "SIGKILL");
+    const graceMs = isSignalled ? DESCENDANT_GRACE_MS : 0;
+    timer = setTimeout(() => signal("SIGKILL"), graceMs);
   });
   const exited = once(child, "close").then(([code, exitSignal]) => {
     clearTimeout(timer);
     signal("SIGKILL");
+    // As in a shell, a process that a signal ended has the exit code 128 plus the signal's number.
     return code ?? 128 + constants.signals[exitSignal as NodeJS.Signals];
   });
+
   return {
     exited,
     signal(name) {

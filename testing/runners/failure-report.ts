@@ -15,7 +15,10 @@ export interface TestFailure {
 export interface FailureReporter {
   /** Returns likely causes of the failure that `message` does not mention, or "". Never rejects. */
   describe(message?: string): Promise<string>;
-  /** Returns an error if mockube terminated a command and `describe` has not reported it yet. */
+  /**
+   * mockube terminates a synchronous command that blocks the cluster's thread. Returns an error about that, unless
+   * `describe` has already reported it.
+   */
   takeTermination(): Error | undefined;
   /** Stops observing. Call it when the test ends. */
   stop(): void;
@@ -72,12 +75,10 @@ export async function explainFailure(failure: TestFailure | undefined, reporter:
   const report = await reporter.describe(message);
   if (!report) return;
   const explained = `${message}\n\n${report}`;
-  // Update the stack too, because runners expect it to start with the message. `Reflect.set` does not throw on a
-  // DOMException, whose message is read-only.
+  // Runners expect the stack to start with the message. The replacement is a function, so that `$` in it is taken
+  // literally.
+  const explainedStack = stack?.replace(message, () => explained);
+  // Unlike an assignment, `Reflect.set` does not throw on a DOMException, whose message is read-only.
   Reflect.set(failure, "message", explained);
-  Reflect.set(
-    failure,
-    "stack",
-    stack?.replace(message, () => explained),
-  );
+  Reflect.set(failure, "stack", explainedStack);
 }

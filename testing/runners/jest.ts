@@ -40,10 +40,12 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<undefined>({
     if (!Array.isArray(error)) return explainFailure(error, reporter);
     const [thrown, declared] = error;
     if (typeof thrown !== "string") return explainFailure(thrown, reporter);
+
     // Jest records a timeout as a plain string. Wrap it in an error-like object, because Jest would print a string with
     // its quotes escaped.
     const failure = { message: thrown, stack: declared.stack?.replace(/^.*/, () => thrown) };
     await explainFailure(failure, reporter);
+    // If a report was appended, replace the thrown value in Jest's record.
     if (failure.message !== thrown) error[0] = failure;
   },
 });

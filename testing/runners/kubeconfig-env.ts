@@ -8,6 +8,7 @@ import { lazyKubeconfigFile } from "../../cluster/identity/kubeconfig-file.js";
 import { realProcess } from "../../cluster/identity/process.js";
 
 interface ActiveKubeconfig {
+  /** Identifies the test that owns the cluster. It is only compared with others. */
   readonly test: unknown;
   readonly kubeconfig: string;
 }
@@ -48,15 +49,27 @@ function isUnderMockubeExec({ MOCKUBE_URL: url, KUBECONFIG: file }: NodeJS.Proce
   }
 }
 
-function updateEnvironment(): void {
+/**
+ * Whether a test has set `KUBECONFIG` to a value of its own. An empty value, or one that this module set earlier, does
+ * not count.
+ */
+function isOverriddenByTest(): boolean {
   const current = process.env.KUBECONFIG;
-  // Leave `KUBECONFIG` alone if a test has set it to a value of its own. An empty value, or one that this module set
-  // earlier, is overwritten.
-  if (current && current !== lastApplied && !appliedValues.has(current)) return;
-  const last = active.at(-1);
-  let file: string | undefined;
-  if (last) file = active.every(({ test }) => test === last.test) ? last.kubeconfig : concurrentTestsKubeconfig();
-  else file = idleKubeconfig;
+  if (!current) return false;
+  return current !== lastApplied && !appliedValues.has(current);
+}
+
+/** Returns the file that `KUBECONFIG` should point to now, or undefined for the variable's original value. */
+function chooseKubeconfig(): string | undefined {
+  const latest = active.at(-1);
+  if (!latest) return idleKubeconfig;
+  const isSingleTest = active.every(({ test }) => test === latest.test);
+  return isSingleTest ? latest.kubeconfig : concurrentTestsKubeconfig();
+}
+
+function updateEnvironment(): void {
+  if (isOverriddenByTest()) return;
+  const file = chooseKubeconfig();
   for (const { env, originalValues } of environments) {
     for (const [name, value] of originalValues) {
       if (value === undefined) delete env[name];

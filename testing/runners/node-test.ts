@@ -28,7 +28,8 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestConte
   after: (run) =>
     after(() =>
       run().catch((error: Error) => {
-        // Print the error too. node:test shows only a suite's first error, which may come from the terminated command.
+        // Print the error too, because node:test shows only a suite's first error. That one may come from a blocking
+        // command that mockube terminated.
         console.error(error.message);
         throw error;
       }),
@@ -38,7 +39,9 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestConte
   isSubtest: (test, running) => test.fullName?.startsWith(`${running.fullName} > `) ?? true,
   fail(test, error) {
     // A failed test keeps its first error, so add this one as a diagnostic.
-    if (test.passed === false) for (const line of error.message.split("\n")) test.diagnostic(line);
+    if (test.passed === false) {
+      for (const line of error.message.split("\n")) test.diagnostic(line);
+    }
     throw error;
   },
   async explain(test, reporter) {

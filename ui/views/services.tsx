@@ -45,6 +45,8 @@ interface ServiceProps {
 function Service({ of: { key, service, condition, endpoints }, state }: ServiceProps) {
   const { texts } = state;
   const { name, namespace, ip, type, ports } = service;
+  const address = isHeadless(service) ? texts.headless : (ip ?? type);
+  const details = [namespaceShown(state, namespace), address, ...ports].filter(Boolean);
   // List the endpoints that are not ready first.
   const shown = endpoints.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);
   return (
@@ -55,12 +57,7 @@ function Service({ of: { key, service, condition, endpoints }, state }: ServiceP
           {name}
         </ObjectButton>
       </span>{" "}
-      <small>
-        {[namespaceShown(state, namespace), isHeadless(service) ? texts.headless : (ip ?? type), ...ports]
-          .filter(Boolean)
-          .join(" · ")}
-      </small>{" "}
-      <code>{selectorOf(service).join(", ")}</code>{" "}
+      <small>{details.join(" · ")}</small> <code>{selectorOf(service).join(", ")}</code>{" "}
       <span class="endpoints">
         {condition !== "serving" && <span class="lacks">{texts.serviceConditions[condition]} </span>}
         {shown.map((endpoint) => (

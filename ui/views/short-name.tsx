@@ -17,7 +17,10 @@ export function volumeFacts(
     : undefined;
 }
 
-/** Renders an object's name. A volume with a generated name shows its size instead, except to screen readers. */
+/**
+ * Renders the name of the object with the key `of`. For a volume with a generated name, shows the size instead; the CSS
+ * class `said` keeps the name available to screen readers.
+ */
 export function ShortName({ of, snapshot }: { readonly of: string; readonly snapshot: ClusterSnapshot }) {
   const { name } = parseSummaryKey(of);
   const volume = volumeFacts(snapshot, of);

@@ -17,14 +17,31 @@ interface ToolbarProps {
   readonly onFilter: (filter: ViewFilter) => void;
 }
 
-/** Source: WAI-ARIA Authoring Practices, "Tabs with automatic activation". */
+/** Returns the view that a key press selects, if any. The arrow keys wrap around at both ends. */
+function viewForKey(key: string, current: ViewName): ViewName | undefined {
+  const index = VIEWS.indexOf(current);
+  switch (key) {
+    case "ArrowLeft":
+      return VIEWS.at(index - 1);
+    case "ArrowRight":
+      return VIEWS[(index + 1) % VIEWS.length];
+    case "Home":
+      return VIEWS[0];
+    case "End":
+      return VIEWS.at(-1);
+    default:
+      return undefined;
+  }
+}
+
+/**
+ * Renders the tab list, with keyboard navigation. Source: WAI-ARIA Authoring Practices, "Tabs with automatic
+ * activation".
+ */
 function Tabs({ view, texts, onView }: Pick<ToolbarProps, "view" | "texts" | "onView">) {
   const onKeyDown = (event: KeyboardEvent): void => {
-    const currentIndex = VIEWS.indexOf(view);
-    const nextIndex = { ArrowLeft: currentIndex - 1, ArrowRight: (currentIndex + 1) % VIEWS.length, Home: 0, End: -1 }[
-      event.key
-    ];
-    const next = nextIndex === undefined || event.altKey ? undefined : VIEWS.at(nextIndex);
+    if (event.altKey) return;
+    const next = viewForKey(event.key, view);
     if (!next) return;
     event.preventDefault();
     onView(next);

@@ -17,6 +17,7 @@ interface ClaimProps {
   readonly state: PageState;
 }
 
+/** The CSS class for each condition of a claim that is not bound. */
 export const CLAIM_LOOKS: Readonly<Record<Exclude<ClaimModel["condition"], "bound">, string>> = {
   lost: "failing",
   leaving: "leaving",

@@ -15,6 +15,7 @@ export function lookupKey(key: CelValue): unknown {
 /** A map with keys of any allowed type. */
 export class CelMap extends SpecialValue {
   readonly type = "map";
+  /** Maps each normalized key to the original key and its value. */
   private readonly values = new Map<unknown, readonly [key: CelValue, value: CelValue]>();
 
   constructor(entries: Iterable<readonly [CelValue, CelValue]> = []) {
@@ -49,12 +50,12 @@ export class CelMap extends SpecialValue {
 
 export type AnyMap = PlainMap | CelMap;
 
-/** Whether a value is a map or a message. */
-export const isMap = (value: CelValue): value is AnyMap =>
-  typeof value === "object" &&
-  value !== null &&
-  !Array.isArray(value) &&
-  (value instanceof CelMap || !(value instanceof SpecialValue || value instanceof Uint8Array));
+/** Whether a value is a map, or a message (an object with fields). */
+export function isMap(value: CelValue): value is AnyMap {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  if (value instanceof CelMap) return true;
+  return !(value instanceof SpecialValue || value instanceof Uint8Array);
+}
 
 /** Looks up a key in either map representation. */
 export function mapGet(map: AnyMap, key: CelValue): CelValue | undefined {

@@ -7,7 +7,10 @@ import type { CelValue } from "./values.js";
 
 const types = new WeakMap<object, string>();
 
-/** Stores the type of an object that an expression has built. */
+/**
+ * Records the type of an object that an expression has built. Only `Object` and types such as `Object.spec` are
+ * recorded.
+ */
 export function setMessageType<T extends object>(message: T, type: string): T {
   if (/^Object(?:\.|$)/.test(type)) types.set(message, type);
   return message;
@@ -20,14 +23,20 @@ export const typeOfMessage = (value: CelValue): string | undefined =>
 /** Returns an error for each object whose type name does not match its path. Lists and maps add nothing to the path. */
 export function findMisplacedObjects(value: CelValue, path = typeOfMessage(value) ?? ""): string[] {
   if (Array.isArray(value)) return value.flatMap((item) => findMisplacedObjects(item, path));
+  if (!isMap(value)) return [];
   const type = typeOfMessage(value);
+  const isTypedObject = type !== undefined;
   // Only values that the expression constructed can contain typed objects, so skip input data.
-  if (!isMap(value) || (type === undefined && !(value instanceof CelMap))) return [];
-  const result =
-    type === undefined || type === path
-      ? []
-      : [`unexpected type name "${type}", expected "${path}", which matches field name path from root Object type`];
-  for (const [key, item] of mapEntries(value))
-    result.push(...findMisplacedObjects(item, type === undefined ? path : `${path}.${String(key)}`));
-  return result;
+  if (!isTypedObject && !(value instanceof CelMap)) return [];
+
+  const errors: string[] = [];
+  if (isTypedObject && type !== path)
+    errors.push(
+      `unexpected type name "${type}", expected "${path}", which matches field name path from root Object type`,
+    );
+  for (const [key, item] of mapEntries(value)) {
+    const itemPath = isTypedObject ? `${path}.${String(key)}` : path;
+    errors.push(...findMisplacedObjects(item, itemPath));
+  }
+  return errors;
 }

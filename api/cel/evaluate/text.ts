@@ -17,15 +17,14 @@ function plainNumber(value: number): string {
   const digits = first + rest;
   const digitsBeforePoint = 1 + Number(power);
   if (digitsBeforePoint <= 0) return `${sign}0.${"0".repeat(-digitsBeforePoint)}${digits}`;
-  return `${sign}${digits.padEnd(digitsBeforePoint, "0").slice(0, digitsBeforePoint)}${digits.length > digitsBeforePoint ? `.${digits.slice(digitsBeforePoint)}` : ""}`;
+  if (digits.length <= digitsBeforePoint) return `${sign}${digits.padEnd(digitsBeforePoint, "0")}`;
+  return `${sign}${digits.slice(0, digitsBeforePoint)}.${digits.slice(digitsBeforePoint)}`;
 }
 
 /** Formats a float64 as Go does, with an exponent below 1e-4 and from 1e6 upward. */
 export function goNumber(value: number): string {
-  if (!Number.isFinite(value)) {
-    if (Number.isNaN(value)) return "NaN";
-    return value > 0 ? "+Inf" : "-Inf";
-  }
+  if (Number.isNaN(value)) return "NaN";
+  if (!Number.isFinite(value)) return value > 0 ? "+Inf" : "-Inf";
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   const [mantissa, power] = value.toExponential().split("e") as [string, string];
   const exponent = Number(power);

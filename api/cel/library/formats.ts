@@ -30,7 +30,9 @@ class NamedFormat extends SpecialValue {
   }
 }
 
-const nameFormat = (rule: NameRule, prefix: boolean) => (text: string) => rule(text, prefix);
+const nameFormat = (rule: NameRule) => (text: string) => rule(text, false);
+/** Validates the start of a name, like a `generateName`, which may end in a dash. */
+const namePrefixFormat = (rule: NameRule) => (text: string) => rule(text, true);
 const validator =
   (isValid: (text: string) => boolean, message: string) =>
   (text: string): string[] =>
@@ -46,25 +48,26 @@ const isBase64 = (text: string): boolean => text !== "" && text.length % 4 === 0
 const isDate = (text: string): boolean =>
   /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(`${text}T00:00:00Z`) !== undefined;
 
+/** Matches `hh:mm:ss`, an optional fraction of a second, and a time zone, in lower case. */
+const TIME_OF_DAY = /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/;
+
 /**
  * Whether the text is a date and time. Like upstream, this accepts lower-case letters, and any character in place of
  * the decimal point.
  */
 function isDateTime(text: string): boolean {
   const [date, time] = text.toLowerCase().split("t", 2) as [string, string | undefined];
-  return (
-    time !== undefined && isDate(date) && /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:.\d+)?(?:z|[+-]\d\d:\d\d)$/.test(time)
-  );
+  return time !== undefined && isDate(date) && TIME_OF_DAY.test(time);
 }
 
 const FORMATS: ReadonlyMap<string, NamedFormat> = new Map([
-  ["dns1123Label", new NamedFormat("DNS1123Label", 30, nameFormat(nameIsDNSLabel, false))],
-  ["dns1123Subdomain", new NamedFormat("DNS1123Subdomain", 60, nameFormat(nameIsDNSSubdomain, false))],
-  ["dns1035Label", new NamedFormat("DNS1035Label", 30, nameFormat(nameIsDNS1035Label, false))],
+  ["dns1123Label", new NamedFormat("DNS1123Label", 30, nameFormat(nameIsDNSLabel))],
+  ["dns1123Subdomain", new NamedFormat("DNS1123Subdomain", 60, nameFormat(nameIsDNSSubdomain))],
+  ["dns1035Label", new NamedFormat("DNS1035Label", 30, nameFormat(nameIsDNS1035Label))],
   ["qualifiedName", new NamedFormat("QualifiedName", 60, isQualifiedName)],
-  ["dns1123LabelPrefix", new NamedFormat("DNS1123LabelPrefix", 30, nameFormat(nameIsDNSLabel, true))],
-  ["dns1123SubdomainPrefix", new NamedFormat("DNS1123SubdomainPrefix", 60, nameFormat(nameIsDNSSubdomain, true))],
-  ["dns1035LabelPrefix", new NamedFormat("DNS1035LabelPrefix", 30, nameFormat(nameIsDNS1035Label, true))],
+  ["dns1123LabelPrefix", new NamedFormat("DNS1123LabelPrefix", 30, namePrefixFormat(nameIsDNSLabel))],
+  ["dns1123SubdomainPrefix", new NamedFormat("DNS1123SubdomainPrefix", 60, namePrefixFormat(nameIsDNSSubdomain))],
+  ["dns1035LabelPrefix", new NamedFormat("DNS1035LabelPrefix", 30, namePrefixFormat(nameIsDNS1035Label))],
   ["labelValue", new NamedFormat("LabelValue", 40, isValidLabelValue)],
   ["uri", new NamedFormat("URI", 1103, validateURI)],
   [

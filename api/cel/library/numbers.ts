@@ -3,9 +3,11 @@
  * American English.
  */
 
-/** Computes value × 10^places exactly, and rounds it to an integer, with ties going to the even one. */
-function scaleAndRound(value: number, places: number): bigint {
-  // Decompose the non-negative IEEE 754 double into mantissa * 2^power. It has 11 exponent bits and 52 fraction bits.
+/**
+ * Decomposes a non-negative number into mantissa × 2^power. An IEEE 754 double has 11 exponent bits and 52 fraction
+ * bits.
+ */
+function decomposeDouble(value: number): { mantissa: bigint; power: number } {
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, value);
   const exponent = bits.getUint16(0) >> 4;
@@ -14,17 +16,28 @@ function scaleAndRound(value: number, places: number): bigint {
   const mantissa = exponent === 0 ? fraction : fraction | 0x10000000000000n;
   // 1075 is the exponent's bias, 1023, plus the 52 fraction bits.
   const power = Math.max(exponent, 1) - 1075;
+  return { mantissa, power };
+}
+
+/** Divides and rounds to the nearest integer, with ties going to the even one. */
+function divideAndRound(numerator: bigint, denominator: bigint): bigint {
+  const quotient = numerator / denominator;
+  const doubledRemainder = (numerator % denominator) * 2n;
+  const isTie = doubledRemainder === denominator;
+  const roundsUp = isTie ? quotient % 2n === 1n : doubledRemainder > denominator;
+  return roundsUp ? quotient + 1n : quotient;
+}
+
+/** Computes value × 10^places exactly, and rounds it to an integer. */
+function scaleAndRound(value: number, places: number): bigint {
+  const { mantissa, power } = decomposeDouble(value);
   let numerator = mantissa;
   let denominator = 1n;
   if (places >= 0) numerator *= 10n ** BigInt(places);
   else denominator *= 10n ** BigInt(-places);
   if (power >= 0) numerator <<= BigInt(power);
   else denominator <<= BigInt(-power);
-  const integer = numerator / denominator;
-  const doubledRemainder = (numerator % denominator) * 2n;
-  return doubledRemainder > denominator || (doubledRemainder === denominator && integer % 2n === 1n)
-    ? integer + 1n
-    : integer;
+  return divideAndRound(numerator, denominator);
 }
 
 const formatNonFinite = (value: number): string | undefined => {
@@ -55,6 +68,7 @@ export function formatFixed(value: number, places: number, grouped: boolean): st
   const precision = isUnlimited ? MAX_PLACES : places & 255;
   const [integer, digits] = splitAtPoint(String(scaleAndRound(Math.abs(value), precision)), precision);
   const fraction = isUnlimited ? digits.replace(/0+$/, "") : digits;
+  // Insert a comma before each group of three digits, counting from the right.
   const groupedInteger = grouped ? integer.replace(/\B(?=(?:\d{3})+$)/g, ",") : integer;
   return signOf(value) + joinAtPoint(groupedInteger, fraction);
 }
@@ -66,6 +80,7 @@ const PLACES = 6;
 export function formatScientific(value: number): string {
   const nonFinite = formatNonFinite(value);
   if (nonFinite !== undefined) return nonFinite;
+
   let power = value === 0 ? 0 : Math.floor(Math.log10(Math.abs(value)));
   // Adjust `power` until there are exactly PLACES + 1 digits. The logarithm may be off by one, and rounding may add a
   // digit.
@@ -74,6 +89,7 @@ export function formatScientific(value: number): string {
     power += digits.length > PLACES + 1 ? 1 : -1;
     digits = String(scaleAndRound(Math.abs(value), PLACES - power));
   }
+
   const exponent = String(Math.abs(power)).padStart(2, "0");
   const superscript = exponent.replace(/\d/g, (digit) => SUPERSCRIPTS[Number(digit)]);
   return `${signOf(value)}${joinAtPoint(...splitAtPoint(digits, PLACES))}×10${power < 0 ? "⁻" : ""}${superscript}`;

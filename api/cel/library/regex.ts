@@ -19,20 +19,23 @@ const find = (text: string, pattern: string): string =>
   });
 
 /**
- * Finds up to `limit` matches, skipping any empty match that directly follows another match. Source:
- * regexp.Regexp.allMatches.
+ * Finds up to `limit` matches, or all if `limit` is negative. Skips any empty match that directly follows another
+ * match. Source: regexp.Regexp.allMatches.
  */
 function allMatches(regex: RegExpMachine, text: string, limit: number): CelList {
   const result: string[] = [];
   let previousEnd = -1;
-  for (let index = 0; index <= text.length && (limit < 0 || result.length < limit); ) {
+  let index = 0;
+  while (index <= text.length && (limit < 0 || result.length < limit)) {
     const found = regex.find(text, index);
     if (!found) break;
     const [start, end] = found;
-    if (end > start || start !== previousEnd) result.push(text.slice(start, end));
+    const isEmpty = end === start;
+    if (!isEmpty || start !== previousEnd) result.push(text.slice(start, end));
     previousEnd = end;
+    index = end;
     // After an empty match, advance by one code point, which may be two UTF-16 units.
-    index = end > start ? end : end + ((text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1);
+    if (isEmpty) index += (text.codePointAt(end) ?? 0) > 0xffff ? 2 : 1;
   }
   return result;
 }

@@ -43,6 +43,7 @@ function unescapeQuery(text: string): string | undefined {
 function parseQuery({ parts }: URLValue): PlainMap {
   const result = new Map<string, string[]>();
   for (const pair of parts.query.split("&")) {
+    // Like Go's ParseQuery, skip pairs that contain a semicolon.
     if (pair === "" || pair.includes(";")) continue;
     const equalsIndex = pair.indexOf("=");
     const key = unescapeQuery(equalsIndex < 0 ? pair : pair.slice(0, equalsIndex));

@@ -21,16 +21,15 @@ export class MatchConditions {
 
   /** Returns whether all conditions are true, or an error message. A false condition takes precedence over errors. */
   evaluate(scope: ExpressionScope): boolean | string {
-    const errors: string[] = [];
     const round = this.expressions.startRound(scope, BUDGET);
     try {
       const results = this.#compiled.map((expression) => round.evaluate(expression));
-      for (const result of results) if ("error" in result) errors.push(result.error);
       if (results.some((result) => "value" in result && result.value === false)) return false;
+      const errors = results.flatMap((result) => ("error" in result ? [result.error] : []));
+      return errors.length === 0 ? true : aggregate(errors);
     } catch (error) {
       if (error instanceof OutOfBudget) return error.message;
       throw error;
     }
-    return errors.length === 0 ? true : aggregate(errors);
   }
 }

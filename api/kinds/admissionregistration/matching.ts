@@ -52,6 +52,7 @@ export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject)
   includesOrWildcard(rule.apiVersions, subject.version) &&
   matchesResource(rule.resources, subject);
 
+/** Matches the six kinds of webhook configurations, admission policies and policy bindings. */
 const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;
 
 /**

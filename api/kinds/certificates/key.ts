@@ -15,10 +15,15 @@ export function readAlgorithm(reader: DerReader): AlgorithmIdentifier {
   return { oid: type, parameters: fields.atEnd ? Buffer.alloc(0) : fields.any().encoded };
 }
 
+// The OIDs of the key algorithms.
 const RSA = "1.2.840.113549.1.1.1";
 const EC = "1.2.840.10045.2.1";
 const ED25519 = "1.3.101.112";
 const X25519 = "1.3.101.110";
+
+const CURVE25519_KEY_BYTES = 32;
+
+/** The supported elliptic curves, by OID. */
 const CURVES: Readonly<Record<string, readonly [name: string, pointBytes: number]>> = {
   "1.3.132.0.33": ["P224", 57],
   "1.2.840.10045.3.1.7": ["P256", 65],
@@ -33,12 +38,22 @@ const CURVES: Readonly<Record<string, readonly [name: string, pointBytes: number
 export function readKey({ oid: type, parameters }: AlgorithmIdentifier, bits: Buffer): KeyObject | undefined {
   if (type === RSA) return parseRsaKey(parameters, bits);
   if (type === EC) return parseEcKey(parameters, bits);
-  if (type !== ED25519 && type !== X25519) return undefined;
-  if (parameters.length > 0)
-    throw new DerError(`x509: ${type === ED25519 ? "Ed25519" : "X25519"} key encoded with illegal parameters`);
-  if (bits.length !== 32)
-    throw new DerError(type === ED25519 ? "x509: wrong Ed25519 public key size" : "crypto/ecdh: invalid public key");
-  return type === ED25519 ? buildPublicKey([oid(type)], bits, "x509: wrong Ed25519 public key size") : undefined;
+  if (type === ED25519) return parseEd25519Key(parameters, bits);
+  if (type === X25519) checkX25519Key(parameters, bits);
+  return undefined;
+}
+
+function parseEd25519Key(parameters: Buffer, bits: Buffer): KeyObject {
+  if (parameters.length > 0) throw new DerError("x509: Ed25519 key encoded with illegal parameters");
+  const wrongSize = "x509: wrong Ed25519 public key size";
+  if (bits.length !== CURVE25519_KEY_BYTES) throw new DerError(wrongSize);
+  return buildPublicKey([oid(ED25519)], bits, wrongSize);
+}
+
+/** An X25519 key cannot sign, so it is only checked for errors. */
+function checkX25519Key(parameters: Buffer, bits: Buffer): void {
+  if (parameters.length > 0) throw new DerError("x509: X25519 key encoded with illegal parameters");
+  if (bits.length !== CURVE25519_KEY_BYTES) throw new DerError("crypto/ecdh: invalid public key");
 }
 
 function parseRsaKey(parameters: Buffer, bits: Buffer): KeyObject {
@@ -46,6 +61,7 @@ function parseRsaKey(parameters: Buffer, bits: Buffer): KeyObject {
   const numbers = withErrorMessage("x509: invalid RSA public key", () => new DerReader(bits).sequence("").reader);
   const modulus = withErrorMessage("x509: invalid RSA modulus", () => numbers.integer(""));
   const exponent = withErrorMessage("x509: invalid RSA public exponent", () => numbers.int64(""));
+  // DER integers are in two's complement, so the highest bit is the sign.
   const isPositive = (number: Buffer): boolean => number[0] < 0x80 && number.some((byte) => byte !== 0);
   if (!isPositive(modulus)) throw new DerError("x509: RSA modulus is not a positive number");
   if (!isPositive(exponent)) throw new DerError("x509: RSA public exponent is not a positive number");

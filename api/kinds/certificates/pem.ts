@@ -31,27 +31,28 @@ export const pemBlocks = (data: string | undefined): PemBlock[] =>
 
 /** Parses the well-formed PEM blocks in `text`, skipping other content. */
 export function parsePem(text: string): PemBlock[] {
-  const result: PemBlock[] = [];
-  // `from` is the earliest offset at which the next block can begin.
-  for (let from = 0, searchFrom = 0; ; ) {
-    const end = text.indexOf(END, searchFrom);
-    if (end < 0) return result;
-    // Use the last BEGIN before the first END, because earlier ones are unterminated. Search only unscanned input,
-    // because there may be many stray END lines.
-    const index = text.slice(from, end).lastIndexOf(BEGIN);
-    const begin = from + index;
-    searchFrom = end + END.length;
-    if (index < 0 || (index > 0 && text[begin - 1] !== "\n")) {
-      from = searchFrom;
-      continue;
-    }
-    const block = parseBlockAt(text, begin + BEGIN.length, end);
-    if (block) {
-      result.push(block.block);
-      searchFrom = block.next;
-    }
-    from = searchFrom;
+  const blocks: PemBlock[] = [];
+  let offset = 0;
+  for (;;) {
+    const end = text.indexOf(END, offset);
+    if (end < 0) return blocks;
+    const begin = findBeginMarker(text, offset, end);
+    const parsed = begin === undefined ? undefined : parseBlockAt(text, begin + BEGIN.length, end);
+    if (parsed) blocks.push(parsed.block);
+    offset = parsed ? parsed.next : end + END.length;
   }
+}
+
+/**
+ * Finds the BEGIN marker that belongs to the END marker at `end`. This is the last one before it, because earlier ones
+ * are unterminated. The marker must be at `from` or at the start of a line.
+ */
+function findBeginMarker(text: string, from: number, end: number): number | undefined {
+  // Search only the unscanned input. Otherwise, many stray END lines would take quadratic time.
+  const index = text.slice(from, end).lastIndexOf(BEGIN);
+  if (index < 0) return undefined;
+  const begin = from + index;
+  return begin === from || text[begin - 1] === "\n" ? begin : undefined;
 }
 
 /**
@@ -66,6 +67,8 @@ function parseBlockAt(
   const beginLine = lineAt(text, afterBegin);
   if (!beginLine.line.endsWith(DASHES)) return undefined;
   const type = beginLine.line.slice(0, -DASHES.length);
+
+  // Skip the `Name: value` header lines.
   let bodyStart = beginLine.next;
   let hasHeaders = false;
   for (let line = lineAt(text, bodyStart); line.line.includes(":"); line = lineAt(text, bodyStart)) {
@@ -75,10 +78,12 @@ function parseBlockAt(
   }
   // END may directly follow the BEGIN line, but a block with headers needs a blank line first.
   if (hasHeaders && end < bodyStart) return undefined;
+
   const endTypeStart = end + END.length;
   if (!text.startsWith(type + DASHES, endTypeStart)) return undefined;
   const afterEndMarker = lineAt(text, endTypeStart + type.length + DASHES.length);
   if (afterEndMarker.line !== "") return undefined;
+
   const bytes = end > bodyStart ? decodeBase64(text.slice(bodyStart, end)) : Buffer.alloc(0);
   return bytes && { block: { type, hasHeaders, bytes }, next: afterEndMarker.next };
 }

@@ -51,6 +51,7 @@ function parse(bytes: Buffer): CertificateRequest {
   const outer = new DerReader(bytes);
   const request = outer.sequence("certificateRequest").reader;
   const { reader: toBeSigned, encoded: signed } = request.sequence("tbsCertificateRequest");
+
   // Skip the version.
   toBeSigned.int64("int");
   const name = toBeSigned.any().encoded;
@@ -61,10 +62,12 @@ function parse(bytes: Buffer): CertificateRequest {
     .context(0)
     .rest()
     .map((attribute) => attribute.encoded);
+
   const algorithm = readAlgorithm(request);
   const signature = request.bits();
   if (!outer.atEnd) throw new DerError("asn1: syntax error: trailing data");
-  // Parse the key at this point, so that errors occur in the same order as in Go.
+
+  // Parse the key only after the request's structure, so that errors occur in the same order as in Go.
   const key = readKey(keyAlgorithm, keyBits);
   return {
     subject: readSubject(name),

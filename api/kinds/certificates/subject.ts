@@ -53,14 +53,16 @@ export function subjectOf(texts: NameAttributes): CertificateSubject {
  */
 export function readAttributes(name: Buffer, onOtherTypes: "skip" | "refuse"): NameAttributes {
   const texts = new Map<string, string[]>();
+  // A name is a sequence of sets. Each member of a set is an attribute's OID followed by its value.
   for (const values of new DerReader(name).sequence("RDNSequence").reader.rest(TAG.set)) {
     for (const { content } of new DerReader(values.content).rest(TAG.sequence)) {
       const attribute = new DerReader(content);
       const type = attribute.oid();
       const text = decodeDerString(attribute.any());
-      if (text === undefined && onOtherTypes === "refuse")
+      if (text === undefined) {
+        if (onOtherTypes === "skip") continue;
         throw new DerError("x509: invalid RDNSequence: invalid attribute value: unsupported string type");
-      if (text === undefined) continue;
+      }
       const list = texts.get(type);
       if (list) list.push(text);
       else texts.set(type, [text]);
@@ -73,14 +75,15 @@ export function readAttributes(name: Buffer, onOtherTypes: "skip" | "refuse"): N
 const textElement = (text: string): Buffer =>
   element(/^[A-Za-z0-9 '()+,\-./:=?]*$/.test(text) ? TAG.printable : TAG.utf8, [Buffer.from(text, "utf8")]);
 
+const encodeAttribute = (type: string, values: readonly string[]): Buffer =>
+  set(values.map((value) => sequence([oid(type), textElement(value)])));
+
 /** Encodes a subject in DER, leaving out empty attributes. Source: ToRDNSequence. */
 export function writeSubject(subject: CertificateSubject): Buffer {
   const attributes = [
-    ...entries(MULTI_VALUED).map(([key, type]) => [type, subject[key]] as const),
-    ...entries(SINGLE_VALUED).map(([key, type]) => [type, subject[key] === "" ? [] : [subject[key]]] as const),
+    ...entries(MULTI_VALUED).map(([key, type]) => ({ type, values: subject[key] })),
+    ...entries(SINGLE_VALUED).map(([key, type]) => ({ type, values: subject[key] === "" ? [] : [subject[key]] })),
   ];
-  const presentAttributes = attributes.filter(([, values]) => values.length > 0);
-  return sequence(
-    presentAttributes.map(([type, values]) => set(values.map((value) => sequence([oid(type), textElement(value)])))),
-  );
+  const presentAttributes = attributes.filter(({ values }) => values.length > 0);
+  return sequence(presentAttributes.map(({ type, values }) => encodeAttribute(type, values)));
 }

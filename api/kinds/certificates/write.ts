@@ -1,7 +1,11 @@
 /** Encodes ASN.1 values in DER, the binary format of certificates. Each element is a tag, a length and the content. */
 import { TAG } from "./der.js";
 
+/** The tag bit of an element that contains other elements. */
 const CONSTRUCTED = 0x20;
+/**
+ * The tag bit of an element whose meaning depends on the enclosing structure, written `[0]`, `[1]` and so on in ASN.1.
+ */
 const CONTEXT = 0x80;
 
 /** Encodes an element from a one-byte tag and its content. */
@@ -44,10 +48,11 @@ function base128(value: number): number[] {
 
 /** Encodes a non-negative integer from its bytes. */
 export function unsigned(bytes: Uint8Array): Buffer {
-  const first = bytes.findIndex((byte) => byte !== 0);
-  const digits = first < 0 ? Buffer.alloc(1) : bytes.subarray(first);
+  const firstNonZero = bytes.findIndex((byte) => byte !== 0);
+  const digits = firstNonZero < 0 ? Buffer.of(0) : bytes.subarray(firstNonZero);
   // Prepend a zero byte if the high bit is set, or the number would be negative.
-  return element(TAG.integer, [Buffer.alloc(digits[0] > 0x7f ? 1 : 0), digits]);
+  const hasHighBit = digits[0] > 0x7f;
+  return element(TAG.integer, hasHighBit ? [Buffer.of(0), digits] : [digits]);
 }
 
 /** Encodes a bit string whose last `unused` bits are padding. */

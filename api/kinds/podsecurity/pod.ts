@@ -65,8 +65,8 @@ export const namesOf = (containers: readonly Container[]): string[] => container
 /** Names the owners of security contexts, as in `pod and containers "a", "b"`. */
 export function describeContextOwners(securityContexts: readonly ScopedSecurityContext[]): string {
   const names = securityContexts.flatMap(({ container }) => container ?? []);
-  return [
-    ...(names.length < securityContexts.length ? ["pod"] : []),
-    ...(names.length > 0 ? [formatNames("container", names)] : []),
-  ].join(" and ");
+  const includesPod = securityContexts.some(({ container }) => container === undefined);
+  const owners = includesPod ? ["pod"] : [];
+  if (names.length > 0) owners.push(formatNames("container", names));
+  return owners.join(" and ");
 }

@@ -34,6 +34,7 @@ export interface PodSecuritySettings {
   };
 }
 
+/** The exemption lists. Each `validate` returns an error message, or "" if the name is valid. */
 const EXEMPTIONS = [
   { field: "namespaces", validate: (name: string) => nameIsDNSLabel(name, false).join(", ") },
   { field: "runtimeClasses", validate: (name: string) => nameIsDNSSubdomain(name, false).join(", ") },
@@ -41,15 +42,19 @@ const EXEMPTIONS = [
 ] as const;
 
 /** Validates the default levels and versions. An empty string counts as unset. */
-const defaultErrors = (defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] =>
-  MODES.flatMap((mode) => {
-    const version = `${mode}-version` as const;
-    const errors = {
-      [mode]: defaults[mode] && validateLevel(defaults[mode]),
-      [version]: defaults[version] && validateVersion(defaults[version]),
-    };
-    return Object.entries(errors).flatMap(([field, error]) => (error ? [`${field}: ${error}`] : []));
-  });
+function defaultErrors(defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] {
+  const errors: string[] = [];
+  for (const mode of MODES) {
+    const level = defaults[mode];
+    const levelError = level && validateLevel(level);
+    if (levelError) errors.push(`${mode}: ${levelError}`);
+
+    const version = defaults[`${mode}-version`];
+    const versionError = version && validateVersion(version);
+    if (versionError) errors.push(`${mode}-version: ${versionError}`);
+  }
+  return errors;
+}
 
 /** Returns an error message if the settings are invalid. */
 export function validatePodSecuritySettings({

@@ -24,12 +24,10 @@ export function allowsResource(
 ): boolean {
   if (!allows(rule.verbs, verb) || !allows(rule.apiGroups, group)) return false;
   const combined = subresource ? `${resource}/${subresource}` : resource;
-  if (
-    !rule.resources?.some(
-      (allowed) => allowed === "*" || allowed === combined || (subresource !== "" && allowed === `*/${subresource}`),
-    )
-  )
-    return false;
+  const coversResource = (allowed: string): boolean =>
+    allowed === "*" || allowed === combined || (subresource !== "" && allowed === `*/${subresource}`);
+  if (!rule.resources?.some(coversResource)) return false;
+  // A rule without resource names applies to all objects.
   return !rule.resourceNames?.length || rule.resourceNames.includes(name);
 }
 
@@ -40,9 +38,10 @@ export const allowsPath = (rule: PolicyRule, verb: string, path: string): boolea
 /** Whether a rule's path pattern covers a path. For example, `/healthz/*` covers `/healthz/ping`. */
 export function pathCovers(pattern: string, path: string): boolean {
   if (pattern === path) return true;
-  let end = pattern.length;
-  while (pattern[end - 1] === "*") end--;
-  return end < pattern.length && path.startsWith(pattern.slice(0, end));
+  if (!pattern.endsWith("*")) return false;
+  let prefixLength = pattern.length;
+  while (pattern[prefixLength - 1] === "*") prefixLength--;
+  return path.startsWith(pattern.slice(0, prefixLength));
 }
 
 /** Merges rules that differ only in their verbs. */
@@ -64,16 +63,15 @@ function compact(parts: readonly PolicyRule[]): PolicyRule[] {
 
 /** Formats a rule for error messages, as in `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */
 function formatRule(rule: PolicyRule): string {
-  const parts = (
-    [
-      ["APIGroups", rule.apiGroups],
-      ["Resources", rule.resources],
-      ["NonResourceURLs", rule.nonResourceURLs],
-      ["ResourceNames", rule.resourceNames],
-      ["Verbs", rule.verbs],
-    ] as const
-  ).filter(([, list]) => list?.length);
-  return `{${parts.map(([name, list]) => `${name}:${quoteAll(list ?? [])}`).join(", ")}}`;
+  const fields = {
+    APIGroups: rule.apiGroups,
+    Resources: rule.resources,
+    NonResourceURLs: rule.nonResourceURLs,
+    ResourceNames: rule.resourceNames,
+    Verbs: rule.verbs,
+  };
+  const parts = Object.entries(fields).flatMap(([name, list]) => (list?.length ? [`${name}:${quoteAll(list)}`] : []));
+  return `{${parts.join(", ")}}`;
 }
 
 /** Formats a list of strings like Go's %q. */

@@ -38,18 +38,19 @@ export const SWITCHABLE_GATES: readonly FeatureGate[] = [
 
 const isFeatureGate = (name: string): name is FeatureGate => Object.hasOwn(FEATURE_GATES, name);
 
+/** Matches `NAME=VALUE` with an optional `kube:` prefix. Captures the name, and the value only if it means true. */
+const GATE_SETTING = /^(?:(?:kube)?:)?(\w+)\s*=\s*(?:(1|t|true)|0|f|false)$/i;
+
+function parseGateSetting(setting: string): [name: string, isOn: boolean] {
+  const [, name, enabledValue] = GATE_SETTING.exec(setting) ?? [];
+  if (!name) throw new Error(`expected NAME=true or NAME=false, but got ${JSON.stringify(setting)}`);
+  return [name, enabledValue !== undefined];
+}
+
 /** Parses `A=true,kube:B=false`. Throws if it is malformed. Source: component-base featuregate Set. */
 export function parseGateSettings(text: string): GateSettings {
-  const settings = text.split(",").filter((setting) => setting.trim() !== "");
-  return Object.fromEntries(
-    settings.map((setting) => {
-      // The prefix `kube:` is optional. The second group matches only the spellings of true.
-      const [, name, enabledValue] =
-        /^(?:(?:kube)?:)?(\w+)\s*=\s*(?:(1|t|true)|0|f|false)$/i.exec(setting.trim()) ?? [];
-      if (!name) throw new Error(`expected NAME=true or NAME=false, but got ${JSON.stringify(setting.trim())}`);
-      return [name, enabledValue !== undefined];
-    }),
-  );
+  const settings = text.split(",").map((setting) => setting.trim());
+  return Object.fromEntries(settings.filter((setting) => setting !== "").map(parseGateSetting));
 }
 
 export const formatGateSettings = (settings: GateOverrides): string =>
@@ -63,8 +64,11 @@ export function validateGate(name: string, isOn: boolean, version: KubernetesVer
   if (name === "AllAlpha" && !isOn) return undefined;
   if (name === "AllAlpha" || name === "AllBeta") return "mockube switches only individual gates";
   if (!isFeatureGate(name)) return `Kubernetes ${version} has no such gate.${didYouMean(name, SWITCHABLE_GATES)}`;
+
+  // The state is "on" or "off", optionally after "locked" or "unknown".
   const state = getGateState(name, version);
-  if (state.endsWith("on") === isOn) return undefined;
+  const isOnByDefault = state.endsWith("on");
+  if (isOn === isOnByDefault) return undefined;
   if (state.startsWith("unknown")) return `Kubernetes ${version} has no such gate`;
   if (state.startsWith("locked")) return `it is locked to ${!isOn} in Kubernetes ${version}`;
   return SWITCHABLE_GATES.includes(name)

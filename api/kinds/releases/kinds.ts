@@ -9,6 +9,10 @@ function adaptKind(base: Kind, release: Release): Kind {
   const overrides = base.overrides?.(release.features);
   const overridden = overrides ? { ...base, ...overrides } : base;
   const kind = release.features.RewordedColumnDescriptions ? withRewordedColumns(overridden) : overridden;
+  return withoutMissingSubresources(kind, release);
+}
+
+function withoutMissingSubresources(kind: Kind, release: Release): Kind {
   const { group, version, resource, status, scale, views, connect } = kind;
   const prefix = `${group}/${version}/${resource}/`;
   if (!release.missingResources.some((name) => name.startsWith(prefix))) return kind;

@@ -1,6 +1,9 @@
 import type { Kind } from "../kind.js";
 
-/** The changes of the feature RewordedColumnDescriptions, by kind. */
+/**
+ * For each kind, the column whose description the RewordedColumnDescriptions feature changes, and the text to replace
+ * in it.
+ */
 const REWORDINGS: Readonly<Record<string, readonly [column: string, from: string, to: string] | undefined>> = {
   ClusterRoleBinding: ["Role", "RoleRef", "roleRef"],
   IPAddress: ["ParentRef", "ParentRef", "parentRef"],

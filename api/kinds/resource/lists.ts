@@ -45,7 +45,9 @@ export const identity = (item: string): string => item;
 function truncateKey(key: string, max: number): string {
   if (key.length <= max) return key;
   const keptLength = max - "...".length;
-  return `${key.slice(0, Math.trunc((keptLength + 1) / 2))}...${key.slice(key.length - Math.trunc(keptLength / 2))}`;
+  const head = key.slice(0, Math.ceil(keptLength / 2));
+  const tail = key.slice(key.length - Math.trunc(keptLength / 2));
+  return `${head}...${tail}`;
 }
 
 export interface KeyRules {

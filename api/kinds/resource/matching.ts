@@ -67,7 +67,10 @@ export class SelectorPrograms {
     if (cached) return cached;
     const checked = compileSelector(expression);
     const program = "error" in checked ? checked : programOf(checked);
-    if (this.programs.size >= MAX_CACHED_PROGRAMS) this.programs.delete(this.programs.keys().next().value as string);
+    if (this.programs.size >= MAX_CACHED_PROGRAMS) {
+      const [oldestExpression] = this.programs.keys();
+      this.programs.delete(oldestExpression);
+    }
     this.programs.set(expression, program);
     return program;
   }

@@ -21,6 +21,7 @@ const getEnvironment = (): CelEnvironment => {
         allowMultipleAllocations: "bool",
       },
     },
+    // Enables the `cel.bind` macro.
     bind: true,
   });
   return environment;

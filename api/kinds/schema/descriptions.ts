@@ -29,7 +29,7 @@ interface DescriptionsFile {
 interface VersionDescriptions extends Pick<Descriptions, "groupVersions"> {
   readonly structs: Readonly<Record<string, StructFact>>;
   /** For each definition, the index of its description (-1 if none) and the indexes of its fields' descriptions. */
-  readonly definitions: Readonly<Record<string, readonly [number, Readonly<Record<string, number>>]>>;
+  readonly definitions: Readonly<Record<string, readonly [own: number, fields: Readonly<Record<string, number>>]>>;
   readonly parameters: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 

@@ -96,6 +96,7 @@ export function goType(ref: TypeRef): string {
     case "special":
       return `${SPECIAL_PACKAGE[ref.name] ?? "v1"}.${ref.name}`;
     case "struct":
+      // Keep the version and the type name: `io.k8s.api.core.v1.Pod` becomes `v1.Pod`.
       return ref.name.split(".").slice(-2).join(".");
     case "list":
       return ref.go ?? `[]${ref.of.ptr ? "*" : ""}${goType(ref.of)}`;

@@ -1,6 +1,6 @@
 /** Validation rules that several core kinds share. Source: pkg/apis/core/validation. */
 import { type FieldError, invalid, notSupported, required } from "../../machinery/field.js";
-import { parseIPSloppy } from "../../machinery/ip.js";
+import { type ParsedIP, parseIPSloppy } from "../../machinery/ip.js";
 import {
   isDNS1123Label,
   isDNS1123Subdomain,
@@ -37,9 +37,29 @@ export const validateOneOf = (value: string | undefined, supported: readonly str
 
 /** Validates a port number or name. */
 export function validatePortNumOrName(port: number | string, path: string): FieldError[] {
-  return (typeof port === "number" ? isValidPortNum(port) : isValidPortName(port)).map((text) =>
-    invalid(path, port, text),
-  );
+  const messages = typeof port === "number" ? isValidPortNum(port) : isValidPortName(port);
+  return messages.map((text) => invalid(path, port, text));
+}
+
+function classifyIPv4(bytes: ParsedIP["bytes"]) {
+  const [first, second, third] = bytes;
+  return {
+    isLoopback: first === 127,
+    isLinkLocal: first === 169 && second === 254,
+    isLinkLocalMulticast: first === 224 && second === 0 && third === 0,
+  };
+}
+
+function classifyIPv6(bytes: ParsedIP["bytes"]) {
+  const [first, second] = bytes;
+  return {
+    // ::1
+    isLoopback: bytes.slice(0, 15).every((byte) => byte === 0) && bytes[15] === 1,
+    // fe80::/10
+    isLinkLocal: first === 0xfe && (second & 0xc0) === 0x80,
+    // The low four bits of the second byte are the multicast scope, in which 2 means link-local.
+    isLinkLocalMulticast: first === 0xff && (second & 0x0f) === 0x02,
+  };
 }
 
 /** Rejects addresses that cannot be an endpoint or an external IP. Source: ValidateEndpointIP. */
@@ -48,15 +68,13 @@ export function validateEndpointIP(value: string, path: string): FieldError[] {
   if (!ip) return [invalid(path, value, "must be a valid IP address")];
   // An IPv4 address is stored in the last 4 of 16 bytes.
   const bytes = ip.is4 ? ip.bytes.slice(12) : ip.bytes;
-  const [first = 0, second = 0, third = 0] = bytes;
+  const { isLoopback, isLinkLocal, isLinkLocalMulticast } = ip.is4 ? classifyIPv4(bytes) : classifyIPv6(bytes);
+
   const errors: FieldError[] = [];
   if (bytes.every((byte) => byte === 0)) errors.push(invalid(path, value, `may not be unspecified (${value})`));
-  const loopback = ip.is4 ? first === 127 : bytes.slice(0, 15).every((byte) => byte === 0) && bytes[15] === 1;
-  if (loopback) errors.push(invalid(path, value, "may not be in the loopback range (127.0.0.0/8, ::1/128)"));
-  const linkLocal = ip.is4 ? first === 169 && second === 254 : first === 0xfe && (second & 0xc0) === 0x80;
-  if (linkLocal) errors.push(invalid(path, value, "may not be in the link-local range (169.254.0.0/16, fe80::/10)"));
-  const multicast = ip.is4 ? first === 224 && second === 0 && third === 0 : first === 0xff && (second & 0x0f) === 0x02;
-  if (multicast)
+  if (isLoopback) errors.push(invalid(path, value, "may not be in the loopback range (127.0.0.0/8, ::1/128)"));
+  if (isLinkLocal) errors.push(invalid(path, value, "may not be in the link-local range (169.254.0.0/16, fe80::/10)"));
+  if (isLinkLocalMulticast)
     errors.push(invalid(path, value, "may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)"));
   return errors;
 }

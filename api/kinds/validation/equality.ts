@@ -23,19 +23,12 @@ export function semanticEqual(a: unknown, b: unknown): boolean {
 /** Equality as in reflect.DeepEqual, which a few strategies use: an empty list differs from a missing one. */
 export function reflectEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (
-    typeof a !== "object" ||
-    typeof b !== "object" ||
-    a === null ||
-    b === null ||
-    Array.isArray(a) !== Array.isArray(b)
-  )
-    return false;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Array.isArray(a) !== Array.isArray(b)) return false;
   const left = a as Record<string, unknown>;
   const right = b as Record<string, unknown>;
-  return [...new Set([...Object.keys(left), ...Object.keys(right)])].every((key) =>
-    reflectEqual(left[key], right[key]),
-  );
+  const allKeys = new Set([...Object.keys(left), ...Object.keys(right)]);
+  return [...allKeys].every((key) => reflectEqual(left[key], right[key]));
 }
 
 const isAbsentOrEmptyList = (value: unknown): boolean =>

@@ -27,6 +27,9 @@ export const BETA_TO_GA: Readonly<Record<string, string>> = {
   "beta.kubernetes.io/instance-type": "node.kubernetes.io/instance-type",
 };
 
+const invalidValueWarnings = (values: readonly string[], path: string): string[] =>
+  values.flatMap((value, i) => isValidLabelValue(value).map((error) => `${path}[${i}]: ${value} is invalid, ${error}`));
+
 /**
  * Returns the warnings for a node selector term. `checkValues` also warns about invalid label values, for fields whose
  * validation accepts them. Source: GetWarningsForNodeSelectorTerm.
@@ -41,10 +44,6 @@ export const warningsForNodeSelectorTerm = (
     const text = deprecatedNodeLabel(key);
     return [
       ...(text ? [`${itemPath}.key: ${key} is ${text}`] : []),
-      ...(checkValues
-        ? values.flatMap((value, j) =>
-            isValidLabelValue(value).map((error) => `${itemPath}.values[${j}]: ${value} is invalid, ${error}`),
-          )
-        : []),
+      ...(checkValues ? invalidValueWarnings(values, `${itemPath}.values`) : []),
     ];
   });

@@ -3,6 +3,7 @@ import { type Int64, wholeNumber } from "../../machinery/int64.js";
 import { isValidPercent } from "../../machinery/names.js";
 import { validateNonnegative } from "./metadata.js";
 
+const MIN_INT64 = -(2n ** 63n);
 const MAX_INT64 = 2n ** 63n - 1n;
 
 /** Returns Go's strconv.ParseInt error message if a string is not a decimal int64. */
@@ -10,7 +11,7 @@ export function validateInt64(text: string): string | undefined {
   const parseError = (reason: string): string => `strconv.ParseInt: parsing ${quote(text)}: ${reason}`;
   if (!/^[+-]?\d+$/.test(text)) return parseError("invalid syntax");
   const n = wholeNumber(text);
-  return n > MAX_INT64 || n < -MAX_INT64 - 1n ? parseError("value out of range") : undefined;
+  return n > MAX_INT64 || n < MIN_INT64 ? parseError("value out of range") : undefined;
 }
 
 type IntOrString = number | string;

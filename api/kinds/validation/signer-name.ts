@@ -26,20 +26,25 @@ export function validateSignerName(name: string | undefined, path: string): Fiel
   const [domain = "", rest, ...extraParts] = name.split("/");
   if (rest === undefined || extraParts.length)
     return [invalid(path, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
+
   const labels = domain.split(".");
   const errors = Buffer.byteLength(domain) > MAX_DOMAIN ? [tooLong(path, MAX_DOMAIN)] : [];
   errors.push(...validateParts(labels, domain, isDNS1123Label, path));
   if (labels.length < 2)
     errors.push(invalid(path, domain, "should be a domain with at least two segments separated by dots"));
+
   errors.push(...validateParts(rest.split("."), rest, isDNS1123Subdomain, path));
-  const max = MAX_DOMAIN + MAX_PATH + 1;
+  const max = MAX_DOMAIN + "/".length + MAX_PATH;
   return Buffer.byteLength(name) > max ? [...errors, tooLong(path, max)] : errors;
 }
 
 /** Returns the prefix of the names of a signer's ClusterTrustBundles, such as `example.com:signer-name:`. */
 export const trustBundlePrefix = (signerName: string): string => `${signerName.replaceAll("/", ":")}:`;
 
-/** Source: ValidateClusterTrustBundleName. */
+/**
+ * Requires the name of a signer's ClusterTrustBundle to start with that signer's prefix. Source:
+ * ValidateClusterTrustBundleName.
+ */
 export const trustBundleNameRule =
   (signerName: string): NameRule =>
   (name, isPrefix) => {

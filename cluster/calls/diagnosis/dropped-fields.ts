@@ -11,12 +11,14 @@ export function describeDroppedFields({ recordedRequests }: Pick<CallContext, "r
     if ((responseStatus?.code ?? 0) >= 400 || verb === "get") continue;
     const { apiGroup, apiVersion, resource, namespace, name, subresource } = objectRef;
     const { [PRUNED_FIELDS]: pruned, [IGNORED_STATUS]: ignored } = annotations;
-    // the key omits the object's name, so each pruned field is reported once per resource
+
+    // This key omits the object's name, so that the same pruned fields are reported only once per resource type.
     if (pruned)
       entries.set(
         `pruned ${resource}.${apiGroup} ${pruned}`,
         `${describeRequest(event)}: the API server pruned ${pruned}, which the CRD's schema for ${apiVersion} does not declare`,
       );
+
     const statusKey = `status ${resource}.${apiGroup} ${namespace}/${name}`;
     // Some clients send the status to both the main endpoint and /status. If a write to /status follows, do not report
     // the ignored status.

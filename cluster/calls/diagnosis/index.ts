@@ -49,7 +49,10 @@ export const createDiagnoseCall =
   (context: CallContext): Diagnose =>
   async (options = {}) => {
     validateCallOptions("diagnose", options, { failure: text });
-    const isNew = (entry: string): boolean => !options.failure?.includes(entry.split("\n")[0]);
+    const isNew = (entry: string): boolean => {
+      const [firstLine] = entry.split("\n");
+      return !options.failure?.includes(firstLine);
+    };
     const report: string[] = [];
     for (const section of SECTIONS) {
       const entries = (await section.find(context)).filter(isNew);

@@ -20,6 +20,7 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
   const { config, clock, server, forkLease } = plane;
   let port = 0;
   let attached: ReturnType<typeof server.attachedHttp> | undefined;
+
   const createHttpServer = async (): ReturnType<typeof server.attachedHttp> => {
     const ready = (): boolean => true;
     const httpServer = await server.attachedHttp(httpServerOptions(plane, () => port, ready));
@@ -34,9 +35,13 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
     return (await attached).server;
   };
   const onConnection = async (socket: Socket): Promise<void> => {
-    if (forkLease) socket.once("close", forkLease.hold());
+    if (forkLease) {
+      const releaseLease = forkLease.hold();
+      socket.once("close", releaseLease);
+    }
     config.tlsTerminator().accept(socket, await getServer());
   };
+
   const listener = await config.ports.listenOnUnusedPort(() => listenTcp(config.host, 0, onConnection));
   port = listener.port;
   plane.apiListener = {
@@ -49,8 +54,8 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
 }
 
 /**
- * Opens a fork's DNS port, and returns its number. The DNS server itself starts by the time of the first query. Returns
- * undefined if DNS is disabled.
+ * Opens a fork's DNS port, and returns its number, or undefined if DNS is disabled. If the fork's DNS server is not
+ * running yet, the first query starts it.
  */
 export async function openDnsPort(plane: ControlPlane, shutdown: ShutdownStack): Promise<number | undefined> {
   const { host, options } = plane.config;

@@ -1,6 +1,9 @@
 import type { ListeningPort } from "../../network/tcp-listener.js";
 
-/** The size limit of the port history. The operating system picks from about 14,000 ports. */
+/**
+ * The size limit of the port history. It stays well below the roughly 14,000 ports that the operating system picks
+ * from.
+ */
 const MAX_REMEMBERED_PORTS = 4000;
 
 /**
@@ -30,8 +33,8 @@ export class PortHistory {
 
   #add(port: number): void {
     this.#used.add(port);
-    for (const oldest of this.#used) {
-      if (this.#used.size <= MAX_REMEMBERED_PORTS) break;
+    if (this.#used.size > MAX_REMEMBERED_PORTS) {
+      const [oldest] = this.#used;
       this.#used.delete(oldest);
     }
   }

@@ -72,27 +72,41 @@ export const isCrd = (object: ApiObject): object is CustomResourceDefinition =>
 export function sortByInstallOrder<T extends { readonly object: ApiObject }>(items: readonly T[]): T[] {
   const sorted = items.toSorted((a, b) => installRank(a.object) - installRank(b.object));
   const byIdentity = new Map(sorted.map((item) => [objectIdentity(item.object, item.object.metadata.namespace), item]));
+  const ownersOf = ({ object }: T): T[] =>
+    (object.metadata.ownerReferences ?? [])
+      .map((reference) => findOwner(byIdentity, reference, object))
+      .filter((owner) => owner !== undefined);
+
   const ordered = new Set<T>();
-  const addAfterOwners = (item: T): void => {
-    const stack = [item];
-    const visited = new Set<T>();
-    // A depth-first search: an item stays on the stack until its owners are in `ordered`. `visited` breaks ownership
-    // cycles.
-    for (let next = stack.at(-1); next; next = stack.at(-1)) {
-      const owners: readonly OwnerReference[] =
-        ordered.has(next) || visited.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);
-      visited.add(next);
-      const pendingOwners = owners
-        .map((owner) => findOwner(byIdentity, owner, next.object))
-        .filter((owner) => owner !== undefined && !ordered.has(owner) && !visited.has(owner));
-      if (pendingOwners.length > 0) stack.push(...(pendingOwners as T[]));
-      else ordered.add(stack.pop() as T);
-    }
-  };
-  for (const item of sorted) addAfterOwners(item);
+  for (const item of sorted) {
+    if (!ordered.has(item)) addAfterOwners(item, ordered, ownersOf);
+  }
   return [...ordered];
 }
 
+/**
+ * Adds an item to `ordered`, after its direct and indirect owners. This is a depth-first search, in which an item stays
+ * on the stack until its owners have been added.
+ */
+function addAfterOwners<T>(item: T, ordered: Set<T>, ownersOf: (item: T) => T[]): void {
+  const stack = [item];
+  // Following each item's owners only once breaks ownership cycles.
+  const visited = new Set<T>();
+  while (stack.length > 0) {
+    const current = stack[stack.length - 1];
+    if (visited.has(current)) {
+      ordered.add(current);
+      stack.pop();
+      continue;
+    }
+    visited.add(current);
+    for (const owner of ownersOf(current)) {
+      if (!ordered.has(owner) && !visited.has(owner)) stack.push(owner);
+    }
+  }
+}
+
+/** Looks for an owner in its dependent's namespace, and then among the cluster-scoped objects. */
 function findOwner<T>(
   byIdentity: ReadonlyMap<string, T>,
   owner: OwnerReference,

@@ -11,21 +11,22 @@ const HELM =
 /** Returns the 1-based number of the first line with `{{`, preferring lines with Helm-specific syntax. */
 export function templateLine(text: string): number | undefined {
   const lines = text.split("\n");
-  const found = lines.findIndex((line) => HELM.test(line));
-  const line = found < 0 ? lines.findIndex((l) => l.includes("{{")) : found;
-  return line < 0 ? undefined : line + 1;
+  const helmIndex = lines.findIndex((line) => HELM.test(line));
+  const index = helmIndex >= 0 ? helmIndex : lines.findIndex((line) => line.includes("{{"));
+  return index < 0 ? undefined : index + 1;
 }
 
 /**
- * Whether an object is an unrendered template that happens to be valid YAML. Any `{{` counts in its apiVersion, kind or
- * metadata. In the other fields of built-in kinds, only Helm-specific expressions count. Annotations, the data of
- * ConfigMaps and Secrets, and the bodies of custom objects are not checked, because they may hold templates for other
- * programs.
+ * Whether an object is an unrendered template that happens to be valid YAML.
+ * - In apiVersion, kind and metadata, any `{{` counts.
+ * - In the other fields of built-in kinds, only Helm-specific expressions count.
+ * - Annotations, the data of ConfigMaps and Secrets, and the bodies of custom objects are not checked, because they may
+ *   hold templates for other programs.
  */
 export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: Unstructured): boolean {
-  const { annotations, ...names } = metadata ?? {};
-  if (containsMatch([apiVersion, kind, names], /\{\{/)) return true;
-  // the descriptions in a CRD may mention templates
+  const { annotations, ...otherMetadata } = metadata ?? {};
+  if (containsMatch([apiVersion, kind, otherMetadata], /\{\{/)) return true;
+  // CRDs are skipped, because their descriptions may mention templates.
   return isBuiltIn(apiVersion) && kind !== "CustomResourceDefinition" && containsMatch(content, HELM);
 }
 

@@ -31,6 +31,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
     if (!summary) throw notFound(SNAPSHOTS, name);
     return summary;
   };
+
   return {
     list: () =>
       serialize(async () =>

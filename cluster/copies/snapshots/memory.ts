@@ -13,6 +13,7 @@ export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
     async put(summary) {
       snapshots.set(summary, takeSnapshot(plane));
     },
+    // Ending an opened snapshot must not release its data, because it may be restored again.
     open: async (summary) => ({ ...(snapshots.get(summary) as SnapshotContent), end: async () => {} }),
     async remove(summary) {
       const snapshot = snapshots.get(summary);

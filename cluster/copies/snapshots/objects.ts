@@ -43,8 +43,9 @@ export function diffObjects(current: StoredObjects, desired: StoredObjects): Map
     const existing = currentEntries.get(key);
     if (!existing || !isSame(existing, found)) changes.set(key, { action: "put", encode: reencode(found) });
   }
-  for (const [key, found] of currentEntries)
+  for (const [key, found] of currentEntries) {
     if (!desiredEntries.has(key)) changes.set(key, { action: "delete", encode: reencode(found) });
+  }
   return changes;
 }
 
@@ -56,6 +57,7 @@ export async function commitAll(
   store: Store,
   changes: Iterable<readonly [key: string, decision: WriteDecision]>,
 ): Promise<void> {
+  // The store's API takes one main write, to which further writes can be attached.
   const otherChanges = [...changes];
   const last = otherChanges.pop();
   if (!last) return;

@@ -21,15 +21,14 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
   await context.activity.idle();
   if (childForks.isClosed) throw clusterStoppedError();
   if (plane.halted) throw plane.halted;
+
   try {
-    await replaceState(plane, snapshot, stageFiles(plane, snapshot));
+    const stagedFiles = stageFiles(plane, snapshot);
+    await replaceState(plane, snapshot, stagedFiles);
   } catch (error) {
-    throw (
-      plane.halted ??
-      Object.assign(bareError(`the snapshot was not restored, and nothing has changed: ${(error as Error).message}`), {
-        cause: error,
-      })
-    );
+    if (plane.halted) throw plane.halted;
+    const failure = bareError(`the snapshot was not restored, and nothing has changed: ${(error as Error).message}`);
+    throw Object.assign(failure, { cause: error });
   } finally {
     // Keep the staging folder if the cluster is halted, because it may hold the only copy of some files. Also keep it
     // after a stop, because another process may own the state folder by now.
@@ -50,10 +49,13 @@ async function replaceState(plane: ControlPlane, snapshot: SnapshotContent, file
     await plane.componentShutdown?.unwind();
     plane.context.journal.clearNotes();
     if (childForks.isClosed) throw clusterStoppedError();
+
     files.swap();
+    // Commit all objects together with an empty marker. The marker records that the swapped files must not be rolled
+    // back.
     await store.write(files.commitKey, (_current, draft) => {
-      for (const [key, decision] of diffObjects({ store: draft, kinds: server.services.kinds.stored }, snapshot))
-        draft.alsoWrite(key, () => decision);
+      const changes = diffObjects({ store: draft, kinds: server.services.kinds.stored }, snapshot);
+      for (const [key, decision] of changes) draft.alsoWrite(key, () => decision);
       return { action: "put", encode: () => ({ bytes: "" }) };
     });
   } finally {

@@ -12,8 +12,10 @@ export interface Snapshot {
 
 export interface SnapshotContent extends Snapshot {
   readonly store: Store;
+  /** The folder with a copy of the pods' files. */
   readonly folder: string;
   readonly kinds: readonly Kind[];
+  /** Releases the store and the folder. */
   end(): Promise<void>;
 }
 

@@ -30,8 +30,10 @@ function decodedBody(message: IncomingMessage): Readable {
 function toResponse(message: IncomingMessage, method: string): Response {
   const { statusCode: status = 0, statusMessage: statusText, headersDistinct } = message;
   const headers = new Headers();
-  for (const [name, values = []] of Object.entries(headersDistinct))
+  for (const [name, values = []] of Object.entries(headersDistinct)) {
     for (const value of values) headers.append(name, value);
+  }
+
   const hasBody = method !== "HEAD" && !NULL_BODY_STATUSES.includes(status);
   if (!hasBody) message.resume();
   return new Response(hasBody ? toWebStream(decodedBody(message)) : null, { status, statusText, headers });
@@ -59,6 +61,7 @@ export async function sendRequest(connection: Duplex, outgoing: OutgoingRequest)
     headers[name] = value;
   });
   if (body) headers["content-length"] = String(body.length);
+
   const createConnection = (): Duplex =>
     url.protocol === "https:"
       ? connectTls({ socket: connection, host, servername: isIP(host) ? undefined : host, ca })

@@ -1,4 +1,5 @@
 /** Lets code on the host connect to pods, whose addresses exist only in the simulated network. */
+import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { badRequest } from "../../../server/errors.js";
 import { assertRunning } from "../../calls/stopped.js";
@@ -33,6 +34,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 /** Waits for pending work, so that a pod that has just become ready is also in DNS and in its Services. */
 async function settle({ context: { activity }, deferredStart, ensureStarted }: ControlPlane): Promise<void> {
   await (deferredStart ? deferredStart.acceptingWork() : ensureStarted?.());
+  // `defer` calls back when no other work remains. It must be called between `begin` and `end`.
   activity.begin();
   await new Promise<void>((resolve) => activity.defer(resolve, MAX_SETTLE_MS));
   activity.end();
@@ -42,18 +44,31 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
   const { clock, childForks, pods } = plane;
   const ports = new Map<string, Promise<number>>();
 
+  /** Opens a connection once the controllers have caught up. The connection is closed when the cluster stops. */
   const open = async (connect: () => Promise<Duplex>): Promise<Duplex> => {
     await settle(plane);
     const connection = await connect();
+    // `childForks` closes when the cluster begins to stop, which may have happened while connecting.
     if (childForks.isClosed) connection.destroy();
     assertRunning(plane);
-    connection.once(
-      "close",
-      childForks.onClose(() => connection.destroy()),
-    );
+
+    const unsubscribe = childForks.onClose(() => connection.destroy());
+    connection.once("close", unsubscribe);
     if (isSkipping(clock)) clock.clientTracker.observeStream(connection);
     return connection;
   };
+
+  const forwardSocket = (socket: Socket, connect: () => Promise<Duplex>): Promise<void> =>
+    open(connect).then(
+      (connection) => {
+        if (socket.destroyed) connection.destroy();
+        else pipeBothWays(socket, connection);
+      },
+      () => {
+        if (!socket.destroyed) socket.resetAndDestroy();
+      },
+    );
+
   const closeWithCluster = ({ port, close }: ListeningPort): number => {
     if (childForks.isClosed) close();
     else childForks.onClose(close);
@@ -74,12 +89,7 @@ export function createHostAccess(plane: ControlPlane): HostAccess {
       const existing = ports.get(key);
       if (existing) return existing;
       if (ports.size >= MAX_PORTS) throw badRequest(`the limit of ${MAX_PORTS} forwarded ports has been reached`);
-      const listening = listenTcp("127.0.0.1", 0, (socket) =>
-        open(connect).then(
-          (connection) => (socket.destroyed ? connection.destroy() : pipeBothWays(socket, connection)),
-          () => socket.destroyed || socket.resetAndDestroy(),
-        ),
-      ).then(closeWithCluster);
+      const listening = listenTcp("127.0.0.1", 0, (socket) => forwardSocket(socket, connect)).then(closeWithCluster);
       ports.set(key, listening);
       listening.catch(() => ports.delete(key));
       return listening;

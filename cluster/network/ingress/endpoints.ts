@@ -17,6 +17,14 @@ export interface BackendAddress {
   readonly port: number;
 }
 
+/** Returns the first address of each ready endpoint, with the port that the Service's port maps to. */
+function readyAddresses(slice: EndpointSlice, servicePort: ServicePort): BackendAddress[] {
+  const target = slice.ports?.find((candidate) => (candidate.name ?? "") === (servicePort.name ?? ""))?.port;
+  if (target === undefined) return [];
+  const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+  return ready.flatMap(({ addresses }) => (addresses?.[0] ? [{ address: addresses[0], port: target }] : []));
+}
+
 export function createEndpointResolver(informers: Informers): (backend: ServiceBackend) => readonly BackendAddress[] {
   const services = informers.informer(SERVICES);
   const slices = informers.informer<EndpointSlice>(ENDPOINT_SLICES);
@@ -27,11 +35,6 @@ export function createEndpointResolver(informers: Informers): (backend: ServiceB
       port?.name ? candidate.name === port.name : candidate.port === port?.number,
     );
     if (!servicePort) return [];
-    return slices.byIndex(BY_SERVICE, `${namespace}/${name}`).flatMap((slice) => {
-      const target = slice.ports?.find((candidate) => (candidate.name ?? "") === (servicePort.name ?? ""))?.port;
-      if (target === undefined) return [];
-      const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
-      return ready.flatMap(({ addresses }) => (addresses?.[0] ? [{ address: addresses[0], port: target }] : []));
-    });
+    return slices.byIndex(BY_SERVICE, `${namespace}/${name}`).flatMap((slice) => readyAddresses(slice, servicePort));
   };
 }

@@ -4,6 +4,7 @@ import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { SECRETS } from "../../../client/api.js";
+import type { Informers } from "../../../client/client.js";
 import { routeUpgrades } from "../../../server/http/upgrade.js";
 import type { ShutdownStack } from "../../shutdown-stack.js";
 import type { ControlPlane } from "../../types.js";
@@ -26,6 +27,33 @@ const listen = (server: Server, port: number): Promise<number> =>
     });
   });
 
+type IngressRoutingTable = ReadonlyMap<string, IngressHost>;
+
+/** Returns a getter for the routing table, which is rebuilt on first use after an Ingress or IngressClass changes. */
+function cacheRoutingTable(
+  watched: ReturnType<typeof watchIngresses>,
+  shutdown: ShutdownStack,
+): () => IngressRoutingTable {
+  let table: IngressRoutingTable | undefined;
+  const unsubscribe = watched.subscribe(() => {
+    table = undefined;
+  });
+  shutdown.add(unsubscribe);
+  return () => {
+    table ??= buildRoutingTable(watched.ingresses.list().filter(watched.isOurs));
+    return table;
+  };
+}
+
+/** Returns the Ingress certificate for a host, or undefined to use the cluster's certificate. */
+function findCertificate(informers: Informers, table: IngressRoutingTable, host: string): SecureContext | undefined {
+  const secretKey = matchHost(table, host.toLowerCase())?.secret;
+  const [namespace = "", name = ""] = secretKey?.split("/") ?? [];
+  const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};
+  const [cert, key] = ["tls.crt", "tls.key"].map((field) => Buffer.from(data[field] ?? "", "base64"));
+  return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;
+}
+
 /** Starts serving Ingresses. Rejects with the system error if it cannot listen. */
 export async function openIngress(
   plane: ControlPlane,
@@ -36,14 +64,8 @@ export async function openIngress(
   await ensureIngressClass(client);
   const watched = watchIngresses(informers);
   shutdown.add(startIngressStatusUpdater(context, watched));
-  let sites: ReadonlyMap<string, IngressHost> | undefined;
-  shutdown.add(
-    watched.subscribe(() => {
-      sites = undefined;
-    }),
-  );
-  const getRoutingTable = (): ReadonlyMap<string, IngressHost> =>
-    (sites ??= buildRoutingTable(watched.ingresses.list().filter(watched.isOurs)));
+  const getRoutingTable = cacheRoutingTable(watched, shutdown);
+
   let securePort: number | undefined;
   const gateway = createGateway({
     getRoutingTable,
@@ -52,11 +74,13 @@ export async function openIngress(
       pods?.serving.connect(address, portNumber) ?? Promise.reject(new Error("no pod runs here")),
     securePort: () => securePort,
   });
+
   const startServer = async (
-    create: (serve: RequestListener) => Server,
+    protocol: "http" | "https",
     portNumber: number,
-    isSecure: boolean,
+    create: (serve: RequestListener) => Server,
   ): Promise<number> => {
+    const isSecure = protocol === "https";
     const serve: RequestListener = (request, response) =>
       void gateway(request, response, isSecure).catch(() => response.destroy());
     const server = create(serve);
@@ -69,24 +93,18 @@ export async function openIngress(
     });
     return boundPort;
   };
-  /** Returns the Ingress certificate for a host, or undefined to use the cluster's certificate. */
-  const findCertificate = (host: string): SecureContext | undefined => {
-    const [namespace = "", name = ""] = matchHost(getRoutingTable(), host.toLowerCase())?.secret?.split("/") ?? [];
-    const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};
-    const [cert, key] = ["tls.crt", "tls.key"].map((field) => Buffer.from(data[field] ?? "", "base64"));
-    return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;
-  };
+
   if (tlsPort !== undefined) {
     const { cert, key } = config.credentials.certificates.server;
     const SNICallback = (host: string, done: (error: Error | null, context?: SecureContext) => void): void => {
       try {
-        done(null, findCertificate(host));
+        done(null, findCertificate(informers, getRoutingTable(), host));
       } catch {
-        // the Secret does not contain a valid certificate and key
+        // The Secret's certificate or key is invalid, so use the cluster's certificate.
         done(null);
       }
     };
-    securePort = await startServer((serve) => createSecureServer({ cert, key, SNICallback }, serve), tlsPort, true);
+    securePort = await startServer("https", tlsPort, (serve) => createSecureServer({ cert, key, SNICallback }, serve));
   }
-  return { port: await startServer(createServer, port, false), tlsPort: securePort };
+  return { port: await startServer("http", port, createServer), tlsPort: securePort };
 }

@@ -7,24 +7,27 @@ export function matchHost(sites: ReadonlyMap<string, IngressHost>, host: string)
   return sites.get(host) ?? sites.get(toWildcard(host)) ?? sites.get(ANY_HOST);
 }
 
-/**
- * Common endings of regex paths. For each, `captureGroups` takes the request path after the literal prefix, and returns
- * the groups for `rewrite-target`, or undefined if it does not match.
- */
-const PATTERN_SUFFIXES: readonly (readonly [
-  suffix: string,
-  captureGroups: (rest: string) => readonly string[] | undefined,
-])[] = [
-  [
-    "(/|$)(.*)",
-    (rest) => {
+interface IngressPatternSuffix {
+  readonly suffix: string;
+  /**
+   * Takes the request path after the pattern's literal prefix. Returns the capture groups for the `rewrite-target`
+   * annotation, or undefined if the path does not match.
+   */
+  readonly captureGroups: (rest: string) => readonly string[] | undefined;
+}
+
+/** Common endings of regex paths. */
+const PATTERN_SUFFIXES: readonly IngressPatternSuffix[] = [
+  {
+    suffix: "(/|$)(.*)",
+    captureGroups: (rest) => {
       if (rest === "") return ["", ""];
       return rest.startsWith("/") ? ["/", rest.slice(1)] : undefined;
     },
-  ],
-  ["/?(.*)", (rest) => [rest.replace(/^\//, "")]],
-  ["/(.*)", (rest) => (rest.startsWith("/") ? [rest.slice(1)] : undefined)],
-  ["(.*)", (rest) => [rest]],
+  },
+  { suffix: "/?(.*)", captureGroups: (rest) => [rest.replace(/^\//, "")] },
+  { suffix: "/(.*)", captureGroups: (rest) => (rest.startsWith("/") ? [rest.slice(1)] : undefined) },
+  { suffix: "(.*)", captureGroups: (rest) => [rest] },
 ];
 
 /**
@@ -33,12 +36,14 @@ const PATTERN_SUFFIXES: readonly (readonly [
  * that matches gives an empty array.
  */
 function matchPattern(pattern: string, path: string): readonly string[] | undefined {
-  const [suffix, captureGroups] = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end)) ?? [];
-  const prefix = suffix ? pattern.slice(0, -suffix.length) : pattern;
-  if (/^[\w/.~%-]*$/.test(prefix)) {
+  const ending = PATTERN_SUFFIXES.find(({ suffix }) => pattern.endsWith(suffix));
+  const prefix = ending ? pattern.slice(0, -ending.suffix.length) : pattern;
+  const isLiteralPrefix = /^[\w/.~%-]*$/.test(prefix);
+  if (isLiteralPrefix) {
     if (!path.toLowerCase().startsWith(prefix.toLowerCase())) return undefined;
-    return captureGroups ? captureGroups(path.slice(prefix.length)) : [];
+    return ending ? ending.captureGroups(path.slice(prefix.length)) : [];
   }
+
   try {
     return goRegExp(`(?i)^${pattern}`).test(path) ? [] : undefined;
   } catch (error) {
@@ -47,17 +52,24 @@ function matchPattern(pattern: string, path: string): readonly string[] | undefi
   }
 }
 
+/** Compares whole path elements, so that `/a` is a prefix of `/a/b` but not of `/ab`. */
+function hasPathPrefix(path: string, prefix: string): boolean {
+  if (path === prefix || `${path}/` === prefix) return true;
+  return path.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`);
+}
+
+/** Returns the capture groups if the path matches the rule, and undefined otherwise. Only regex rules have groups. */
 function matchPath({ matches, path: rulePath }: IngressPath, path: string): readonly string[] | undefined {
-  const matchers = {
-    exact: () => path === rulePath,
-    elements: () =>
-      path === rulePath ||
-      path.startsWith(rulePath.endsWith("/") ? rulePath : `${rulePath}/`) ||
-      `${path}/` === rulePath,
-    text: () => path.startsWith(rulePath),
-  };
-  if (matches === "pattern") return matchPattern(rulePath, path);
-  return matchers[matches]() ? [] : undefined;
+  switch (matches) {
+    case "pattern":
+      return matchPattern(rulePath, path);
+    case "exact":
+      return path === rulePath ? [] : undefined;
+    case "elements":
+      return hasPathPrefix(path, rulePath) ? [] : undefined;
+    case "text":
+      return path.startsWith(rulePath) ? [] : undefined;
+  }
 }
 
 export interface IngressRoute {
@@ -73,13 +85,10 @@ export function matchRoute(site: IngressHost | undefined, path: string): Ingress
     const groups = matchPath(location, path);
     if (!groups) continue;
     const { backend, target, maxBodyBytes } = location;
-    return (
-      backend && {
-        backend,
-        maxBodyBytes,
-        target: target?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? ""),
-      }
-    );
+    if (!backend) return undefined;
+    // Replace `$1`, `$2` and so on with the capture groups.
+    const rewritten = target?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? "");
+    return { backend, maxBodyBytes, target: rewritten };
   }
   return site?.fallback;
 }

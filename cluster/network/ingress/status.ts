@@ -66,7 +66,9 @@ export function startIngressStatusUpdater(
     async reconcile(key) {
       const { namespace, name } = splitKey(key);
       const ingress = ingresses.get(namespace, name);
-      if (!ingress || !isOurs(ingress) || ingress.status?.loadBalancer?.ingress?.length) return;
+      if (!ingress || !isOurs(ingress)) return;
+      const hasAddress = Boolean(ingress.status?.loadBalancer?.ingress?.length);
+      if (hasAddress) return;
       const change = (current: Ingress): Ingress => ({
         ...current,
         status: { ...current.status, loadBalancer: { ingress: [ADDRESS] } },

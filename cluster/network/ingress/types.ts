@@ -6,4 +6,5 @@ export interface IngressSettings {
   readonly tlsPort?: number;
 }
 
+/** The ports that were actually opened. */
 export type IngressPorts = Required<Pick<IngressSettings, "port">> & Pick<IngressSettings, "tlsPort">;

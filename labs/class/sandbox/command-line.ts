@@ -1,4 +1,4 @@
-/** The command line, resource limits and environment for kubectl in its sandbox. Pure. */
+/** Builds the command line, resource limits and environment for kubectl in its sandbox. */
 
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxNamespaces } from "./namespaces.js";
@@ -28,10 +28,8 @@ function countsThreadsPerNamespace(kernelRelease: string): boolean {
 }
 
 /**
- * Builds the command that runs kubectl in the sandbox, preserving the working directory. `owner` and `learner` are the
- * PIDs of the processes that hold the namespaces. The first `nsenter` joins the owner's user namespace, which permits
- * joining the others. The second joins the learner's, which drops all capabilities. `unshare` stays outside to wait for
- * kubectl, even after Ctrl-C.
+ * Builds the command that runs kubectl in the sandbox, preserving the working directory. Each program in the list runs
+ * the next one. `owner` and `learner` are the PIDs of the processes that hold the namespaces.
  */
 export function sandboxCommandLine(
   { setpriv, prlimit, nsenter, unshare }: SandboxTools,
@@ -45,8 +43,11 @@ export function sandboxCommandLine(
   return [
     ...[setpriv, "--no-new-privs"],
     ...[prlimit, ...limits],
+    // Join the owner's user namespace, which grants permission to join the other namespaces.
     ...[nsenter, `--target=${owner}`, "--user", "--pid", "--no-fork", "--preserve-credentials"],
+    // `unshare` stays outside the sandbox to wait for kubectl, even after Ctrl-C.
     ...[unshare, "--fork", "--kill-child"],
+    // Join the learner's namespaces, which drops all capabilities.
     ...[
       nsenter,
       `--target=${learner}`,

@@ -27,8 +27,11 @@ const MAX_NICE = 10;
  * Returns the nice level at which this many commands together get the CPU share of one normal process. This leaves
  * mockube enough CPU to echo keystrokes when many commands run.
  */
-const niceFor = (commands: number): number =>
-  Math.min(Math.round(Math.log(commands) / Math.log(NICE_FACTOR)), MAX_NICE);
+function niceFor(commands: number): number {
+  // Solves NICE_FACTOR ** level === commands.
+  const level = Math.log(commands) / Math.log(NICE_FACTOR);
+  return Math.min(Math.round(level), MAX_NICE);
+}
 
 const waitForExitOrTimeout = (started: Promise<SandboxedProcess>, ms: number): Promise<unknown> =>
   started.then(
@@ -46,14 +49,32 @@ export interface CommandSlots {
   schedule(start: (nice: number) => Promise<SandboxedProcess>): Promise<SandboxedProcess>;
 }
 
-/** Returns a function that creates the slots of one learner. */
+function createStartScheduler(): CommandSlots["schedule"] {
+  const limitConcurrency = createLimiter(2 * availableParallelism());
+  /** The number of queued or recently started commands. Long-running watches do not count. */
+  let competingCount = 0;
+  return (start) =>
+    new Promise((resolve, reject) => {
+      competingCount++;
+      void limitConcurrency(async () => {
+        const started = start(niceFor(competingCount));
+        started.then(resolve, reject);
+        void waitForExitOrTimeout(started, COMPETING_MS).then(() => competingCount--);
+        // Let the next command start once this one has exited, or is assumed to be idle.
+        await waitForExitOrTimeout(started, BUSY_MS);
+      });
+    });
+}
+
+/**
+ * Returns a function that creates the slots of one learner. All learners share `maxTotal` and the queue of starting
+ * commands.
+ */
 export function createCommandSlots(
   maxTotal = Math.max(MAX_COMMANDS_PER_LEARNER, Math.floor(totalmem() / 2 / BYTES_PER_COMMAND)),
 ): () => CommandSlots {
-  const schedule = createLimiter(2 * availableParallelism());
+  const schedule = createStartScheduler();
   let totalCount = 0;
-  /** The number of queued or recently started commands. Long-running watches do not count. */
-  let competingCount = 0;
   return () => {
     let learnerCount = 0;
     return {
@@ -73,17 +94,7 @@ export function createCommandSlots(
           totalCount--;
         };
       },
-      schedule: (start) =>
-        new Promise((resolve, reject) => {
-          competingCount++;
-          void schedule(async () => {
-            const started = start(niceFor(competingCount));
-            started.then(resolve, reject);
-            void waitForExitOrTimeout(started, COMPETING_MS).then(() => competingCount--);
-            // Let the next command start once this one has exited, or is assumed to be idle.
-            await waitForExitOrTimeout(started, BUSY_MS);
-          });
-        }),
+      schedule,
     };
   };
 }

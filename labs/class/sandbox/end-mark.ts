@@ -18,11 +18,14 @@ export function createEndFinder(mark: string): (chunk: Uint8Array) => MarkedOutp
     const markIndex = buffered.lastIndexOf(mark[0] ?? "");
     const tail = markIndex < 0 ? "" : buffered.toString("latin1", markIndex);
     const mayBeMark = tail !== "" && (mark.startsWith(tail) || tail.startsWith(mark));
-    pending = mayBeMark ? buffered.subarray(markIndex) : Buffer.alloc(0);
-    const [, code] = /^(\d+);/.exec(mayBeMark ? tail.slice(mark.length) : "") ?? [];
-    return {
-      bytes: mayBeMark ? buffered.subarray(0, markIndex) : buffered,
-      ...(code === undefined ? {} : { code: Number(code) }),
-    };
+    if (!mayBeMark) {
+      pending = Buffer.alloc(0);
+      return { bytes: buffered };
+    }
+
+    pending = buffered.subarray(markIndex);
+    const bytes = buffered.subarray(0, markIndex);
+    const [, code] = /^(\d+);/.exec(tail.slice(mark.length)) ?? [];
+    return code === undefined ? { bytes } : { bytes, code: Number(code) };
   };
 }

@@ -12,6 +12,7 @@ const MAX_SYMLINKS = 40;
 
 /** Opens a subfolder and returns its descriptor. For a symbolic link, returns its target instead. */
 function openChild(parent: number, name: string): number | string {
+  // Going through /proc looks up the name in the already opened parent, like openat(2).
   const file = `/proc/self/fd/${parent}/${name}`;
   try {
     return openSync(file, O_DIRECTORY | O_NOFOLLOW);
@@ -46,12 +47,15 @@ function walk(root: string, folder: string): number | string {
  * so they cannot escape the sandbox.
  */
 export function openFolder(root: string, folder: string): number {
-  let descriptorOrPath: number | string = path.posix.resolve("/", folder);
+  let target = path.posix.resolve("/", folder);
   try {
-    for (let links = 0; typeof descriptorOrPath === "string" && links <= MAX_SYMLINKS; links++)
-      descriptorOrPath = walk(root, descriptorOrPath);
+    for (let links = 0; links <= MAX_SYMLINKS; links++) {
+      const descriptorOrPath = walk(root, target);
+      if (typeof descriptorOrPath === "number") return descriptorOrPath;
+      target = descriptorOrPath;
+    }
   } catch {
     // The folder is missing, or is a file. Fall back to the root below.
   }
-  return typeof descriptorOrPath === "number" ? descriptorOrPath : openSync(root, O_DIRECTORY);
+  return openSync(root, O_DIRECTORY);
 }

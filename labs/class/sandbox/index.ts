@@ -13,19 +13,23 @@ import type { Sandbox, SandboxOptions } from "./types.js";
 
 export { SandboxBusy } from "./types.js";
 
+/** Whether AppArmor forbids unprivileged user namespaces, which is Ubuntu's default since 24.04. */
+async function areUserNamespacesRestricted(): Promise<boolean> {
+  const setting = await readFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "utf8").catch(() => "");
+  return setting.startsWith("1");
+}
+
 /** Runs kubectl once as a learner would. Returns an explanation if that fails. */
 async function probeSandbox(tools: SandboxTools, kubectl: string): Promise<string | undefined> {
   const folder = temporaryFolder();
-  const sandbox = createSandbox(
-    tools,
-    { kubectl, home: { source: folder, path: "/home" }, ports: {} },
-    createCommandSlots()(),
-  );
+  const createSlots = createCommandSlots();
+  const sandbox = createSandbox(tools, { kubectl, home: { source: folder, path: "/home" }, ports: {} }, createSlots());
   try {
     const child = await sandbox.run({ args: ["version", "--client"], folder: "/", env: {} });
     const [stderr, code] = await Promise.all([
       child.stderr ? text(child.stderr) : "",
       child.exited,
+      // Discard the standard output.
       child.stdout.resume(),
     ]);
     // Exit code 127 means that kubectl's dynamic loader or script interpreter is missing from the sandbox.
@@ -33,11 +37,7 @@ async function probeSandbox(tools: SandboxTools, kubectl: string): Promise<strin
       return `${kubectl} depends on other files on this machine: install kubectl from https://kubernetes.io/docs/tasks/tools/`;
     return code === 0 ? undefined : `${kubectl} does not run in a sandbox: ${stderr.trim()}`;
   } catch (error) {
-    // Ubuntu restricts user namespaces by default since 24.04.
-    const isForbidden = (
-      await readFile("/proc/sys/kernel/apparmor_restrict_unprivileged_userns", "utf8").catch(() => "")
-    ).startsWith("1");
-    const remedy = isForbidden
+    const remedy = (await areUserNamespacesRestricted())
       ? "; `sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0` allows it until the next reboot"
       : "";
     return `this machine does not allow you to create namespaces${remedy} (${(error as Error).message})`;
@@ -47,15 +47,16 @@ async function probeSandbox(tools: SandboxTools, kubectl: string): Promise<strin
   }
 }
 
+type SandboxFactory = (options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>;
+
 /** Returns a sandbox factory, or a message that explains why this machine does not support sandboxes. */
-export async function sandboxFor(
-  kubectl: string,
-): Promise<((options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>) | string> {
+export async function sandboxFor(kubectl: string): Promise<SandboxFactory | string> {
   if (process.platform !== "linux") return "only Linux can isolate learners' commands from your files";
   const tools = findTools(["setpriv", "prlimit", "umount", "ip"]);
   if (typeof tools === "string") return `these programs are missing: ${tools}. Install util-linux and iproute2`;
-  if (!(await import("@lydell/node-pty").catch(() => undefined)))
-    return "the optional package @lydell/node-pty is missing, or does not support this machine";
+  const ptyModule = await import("@lydell/node-pty").catch(() => undefined);
+  if (!ptyModule) return "the optional package @lydell/node-pty is missing, or does not support this machine";
+
   const program = path.resolve(kubectl);
   const failure = await probeSandbox(tools, program);
   if (failure !== undefined) return failure;

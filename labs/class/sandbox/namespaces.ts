@@ -22,7 +22,7 @@ export interface SandboxNamespaces {
  * - The idle processes wait for EOF on a pipe from mockube, so they exit even if mockube is killed.
  * - `umount` is unavailable after pivot_root, so it runs from a copy of the mounts. Afterwards, only kubectl and the
  *   learner's folder remain visible.
- * - The last check confirms this by verifying that /proc is gone.
+ * - The last check verifies that /proc is gone, which confirms that the old root was unmounted.
  * - --no-canonicalize stops `mount` from rewriting paths that go through /proc/PID/cwd.
  */
 const SETUP = `
@@ -76,6 +76,7 @@ export async function openNamespaces(
     home.source,
     home.path,
   ]);
+  // The script prints the two PIDs when the sandbox is ready.
   const [owner = 0, learner = 0] = line.split(" ").map(Number);
   return { owner, learner, ended, close };
 }

@@ -15,6 +15,7 @@ export async function startPiped(
   // Ignore write errors, because a command may exit without reading all of its input.
   stdin.on("error", () => {});
   const ended = new Promise<number>((resolve) => {
+    // As in a shell, a process that a signal ended has the exit code 128 plus the signal's number.
     child.on("exit", (code, signal) => resolve(signal ? 128 + constants.signals[signal] : (code ?? 0)));
   });
   await once(child, "spawn");
@@ -23,14 +24,20 @@ export async function startPiped(
     stdout,
     stderr,
     write(bytes) {
-      if (bytes) return stdin.write(bytes) || stdin.destroyed;
-      stdin.end();
-      return true;
+      if (!bytes) {
+        stdin.end();
+        return true;
+      }
+      const hasRoom = stdin.write(bytes);
+      // A destroyed stream never drains, so the caller must not wait for it.
+      return hasRoom || stdin.destroyed;
     },
-    ready: () =>
-      stdin.writableNeedDrain
-        ? new Promise((resolve) => void stdin.once("drain", resolve).once("close", resolve))
-        : Promise.resolve(),
+    ready() {
+      if (!stdin.writableNeedDrain) return Promise.resolve();
+      return new Promise((resolve) => {
+        stdin.once("drain", resolve).once("close", resolve);
+      });
+    },
     resize() {},
     ...createProcessControls(pid, () => childrenOf(pid), ended),
   };

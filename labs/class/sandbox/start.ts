@@ -22,12 +22,13 @@ export function childrenOf(pid: number): readonly number[] {
 
 /** Signals each process. A negative PID stands for a process group. */
 export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
-  for (const pid of pids)
+  for (const pid of pids) {
     try {
       process.kill(pid, signal);
     } catch {
       // the process has already exited
     }
+  }
 }
 
 const autogroupOf = (pid: number | "self"): string =>
@@ -48,9 +49,8 @@ export function lowerPriority(pid: number, nice: number): void {
 }
 
 /**
- * Creates the `signal` and `exited` members of a sandboxed process. Signals go to `group`, the process group of kubectl
- * and its wrapper programs. SIGKILL goes only to kubectl, so that the wrappers survive to reap it. A namespace cannot
- * end until all of its processes are reaped.
+ * Creates the `signal` and `exited` members of a sandboxed process. `group` is the process group of kubectl and its
+ * wrapper programs.
  */
 export function createProcessControls(
   group: number,
@@ -60,7 +60,9 @@ export function createProcessControls(
   let isKilled = false;
   return {
     signal(name) {
-      isKilled ||= name === "SIGKILL";
+      if (name === "SIGKILL") isKilled = true;
+      // Signals normally go to the whole group. SIGKILL goes only to kubectl, because the wrappers must survive to reap
+      // it: a namespace cannot end until all of its processes are reaped.
       const kubectlPids = isKilled ? findKubectlPids() : [];
       signalAll(kubectlPids.length > 0 ? kubectlPids : [-group], name);
     },

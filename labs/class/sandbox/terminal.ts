@@ -32,6 +32,7 @@ export async function startOnTerminal({ argv, cwd, env }: SandboxStart, size: Wi
   const pty = spawn("/bin/sh", ["-c", SCRIPT, mark, cwd, ...argv], ptyOptions);
   // kubectl is the shell's grandchild: the shell runs `unshare`, which forks it.
   const findKubectlPids = (): readonly number[] => childrenOf(pty.pid).flatMap(childrenOf);
+
   let isPaused = false;
   /** Suspends or resumes kubectl. It is suspended while too much of its output is unread. */
   function setPaused(shouldPause: boolean): void {
@@ -40,6 +41,7 @@ export async function startOnTerminal({ argv, cwd, env }: SandboxStart, size: Wi
     signalAll(findKubectlPids(), shouldPause ? "SIGSTOP" : "SIGCONT");
   }
   const stdout = new Readable({ highWaterMark: MAX_UNREAD_BYTES, read: () => setPaused(false) });
+
   const ended = new Promise<number>((resolve) => {
     const findEndMark = createEndFinder(mark);
     const end = (code: number): void => {
@@ -48,14 +50,19 @@ export async function startOnTerminal({ argv, cwd, env }: SandboxStart, size: Wi
     };
     pty.onData((chunk) => {
       const { bytes, code } = findEndMark(chunk as unknown as Uint8Array);
-      if (bytes.length > 0 && !stdout.push(bytes)) setPaused(true);
+      if (bytes.length > 0) {
+        const hasRoom = stdout.push(bytes);
+        if (!hasRoom) setPaused(true);
+      }
       if (code === undefined) return;
       end(code);
+      // All output has been read, so the wrapper shell no longer needs to keep the terminal open.
       signalAll([pty.pid], "SIGKILL");
     });
     // If the wrapper shell itself is killed, no end mark arrives, so use the shell's exit status.
     pty.onExit(({ exitCode, signal }) => end(signal ? 128 + signal : exitCode));
   });
+
   const { signal, exited } = createProcessControls(pty.pid, findKubectlPids, ended);
   return {
     stdout,

@@ -25,6 +25,7 @@ export interface SandboxedProcess {
    * if the caller should wait for `ready`.
    */
   write(bytes: Uint8Array | undefined): boolean;
+  /** Resolves when stdin can take more input. */
   ready(): Promise<void>;
   resize(size: WindowSize): void;
   signal(name: SandboxSignal): void;
@@ -51,7 +52,7 @@ export interface Sandbox {
   close(): Promise<void>;
 }
 
-/** The path of the checks' kubeconfig in the sandbox. The learner's shell cannot see it. */
+/** The path, in the sandbox, of the kubeconfig that a lab's checks use. The learner's shell cannot see this file. */
 export const CHECK_KUBECONFIG = "/tmp/check-kubeconfig";
 
 export interface SandboxOptions {

@@ -8,7 +8,12 @@ import { readsInput } from "./input.js";
 /** Flags that `kubectl apply` accepts but `kubectl get` does not. */
 const APPLY_ONLY_FLAG = /^--(?:server-side|force-conflicts|field-manager|concurrency|prune)\b/;
 
-/** The diff script. $1 is true if it should read stdin. The next $2 arguments go to `get`, and the rest to `apply`. */
+/**
+ * The diff script. Its arguments are, in order:
+ * - `true` if the manifests come from stdin;
+ * - the number of arguments for `kubectl get`, followed by those arguments;
+ * - the arguments for `kubectl apply`.
+ */
 const SCRIPT = `
 folder=~/.kube/tmp/diff-$$
 mkdir -p $folder
@@ -24,10 +29,8 @@ diff -u -N LIVE MERGED`;
 
 /** Runs the diff. As in kubectl, the exit code is 1 for differences and greater than 1 for errors. */
 export function runDiff(process: Process, args: readonly string[]): Promise<number> {
-  const toGet = args.filter((arg) => !APPLY_ONLY_FLAG.test(arg));
-  return process.until(
-    process.run({
-      args: ["bash", "-c", SCRIPT, "kubectl", String(readsInput(args)), String(toGet.length), ...toGet, ...args],
-    }).exited,
-  );
+  const getArgs = args.filter((arg) => !APPLY_ONLY_FLAG.test(arg));
+  const scriptArgs = [String(readsInput(args)), String(getArgs.length), ...getArgs, ...args];
+  const script = process.run({ args: ["bash", "-c", SCRIPT, "kubectl", ...scriptArgs] });
+  return process.until(script.exited);
 }

@@ -33,10 +33,14 @@ export function createEditorBridge(port: number, folder: string): EditorBridge {
     const file = decodeURI(request.url ?? "");
     // KUBE_EDITOR passes the session's ID with `--as`, which kubectl sends as the Impersonate-User header.
     const process = processesBySession.get(String(request.headers["impersonate-user"]));
-    // Answer other requests with 404. Some versions of kubectl first ask for the server's version.
-    if (!process || !file.startsWith(`${folder}/`)) return void response.writeHead(404).end();
+    // Reject requests that are not for a file to edit. Some versions of kubectl first ask for the server's version.
+    if (!process || !file.startsWith(`${folder}/`)) {
+      response.writeHead(404).end();
+      return;
+    }
+
     const editor = process.env.get("KUBE_EDITOR") || process.env.get("EDITOR") || "vi";
-    // Await the editor directly, because the kubectl process may end before the editor does.
+    // Do not use `process.until` here, because the kubectl process may end before the editor does.
     const code = await process.run({ args: [...editor.split(" "), file] }).exited;
     response.writeHead(code === 0 ? 200 : 500).end();
   }

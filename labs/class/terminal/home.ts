@@ -14,7 +14,7 @@ interface NewHome {
 /** Creates a learner's home folder. An existing folder is left alone, to keep the learner's changes. */
 export async function makeHome({ folder, files, kubeconfig }: NewHome): Promise<void> {
   if (await stat(folder).catch(() => undefined)) return;
-  // Build it under another name, so that it appears atomically.
+  // Build the folder under another name and then rename it, so that a partial home is never visible.
   const staging = `${folder}.new`;
   await rm(staging, { recursive: true, force: true });
   await mkdir(path.dirname(staging), { recursive: true });

@@ -2,14 +2,21 @@
  * Infers from kubectl's arguments whether it needs stdin, a terminal or local files. Stdin is forwarded only if needed,
  * because kubectl would otherwise consume input meant for the shell.
  */
+
+/** Returns kubectl's own arguments. Those after `--` belong to the command that runs in a container. */
 const argsBeforeSeparator = (args: readonly string[]): readonly string[] =>
   args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
 
-/** Whether kubectl reads stdin, as with `-f -`, `--filename=-`, `-i`, `-it` or `--stdin`. */
+/**
+ * Matches an argument that makes kubectl read stdin:
+ * - the file name `-` (also as `--filename=-` or `-f-`), or `/dev/stdin`;
+ * - `--stdin` or `--interactive`;
+ * - `-i`, also combined with other short flags, as in `-it` or `-ti`.
+ */
+const STDIN_ARGUMENT = /^(?:-|--[\w-]+=-|-f-|--stdin(?:=true)?|--interactive(?:=true)?|-[tq]*i.*)$|\/dev\/stdin$/;
+
 export const readsInput = (args: readonly string[]): boolean =>
-  argsBeforeSeparator(args).some((arg) =>
-    /^(?:-|--[\w-]+=-|-f-|--stdin(?:=true)?|--interactive(?:=true)?|-[tq]*i.*)$|\/dev\/stdin$/.test(arg),
-  );
+  argsBeforeSeparator(args).some((arg) => STDIN_ARGUMENT.test(arg));
 
 /** Whether kubectl needs to control a terminal, as with `-t`, `-it` or `--tty`. */
 export const needsTerminal = (args: readonly string[]): boolean =>
@@ -25,7 +32,9 @@ export function findFileArguments([command, ...args]: readonly string[]): readon
   const flagValues = argsBeforeSeparator(args).flatMap((arg, i, flags) => {
     const [option, ...valueParts] = arg.split("=");
     if (!FILE_FLAG.test(option)) return [];
-    return valueParts.length > 0 ? (valueParts.at(-1) ?? []) : (flags[i + 1] ?? []);
+    // The file follows the last `=`, or else is the next argument.
+    const file = valueParts.at(-1) ?? flags.at(i + 1);
+    return file === undefined ? [] : [file];
   });
   return [...localCopyPaths, ...flagValues].filter((file) => file !== "-" && !/^https?:/.test(file));
 }

@@ -24,10 +24,17 @@ function usage([, command, action]: readonly string[], texts: Texts): string {
 /** Returns the namespace of the learner's current context. */
 async function readCurrentNamespace({ env, files }: Process): Promise<string> {
   const file = env.get("KUBECONFIG") || `${env.get("HOME")}/.kube/config`;
-  const { contexts, "current-context": current } = decodeKubeconfig(
-    (await yamlToJson(Buffer.from(files.read(file)).toString())).value,
-  );
+  const yaml = await yamlToJson(Buffer.from(files.read(file)).toString());
+  const { contexts, "current-context": current } = decodeKubeconfig(yaml.value);
   return contexts.find(({ name }) => name === current)?.context.namespace || "default";
+}
+
+/** Separates the value of `-n` or `--namespace` from the other arguments. */
+function splitNamespaceFlag(words: readonly string[]): { namespaceArg?: string; targets: string[] } {
+  const flagIndex = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
+  if (flagIndex < 0) return { targets: [...words] };
+  const [namespaceArg, ...laterWords] = words.slice(flagIndex + 1);
+  return { namespaceArg, targets: [...words.slice(0, flagIndex), ...laterWords] };
 }
 
 export const createMockubeProgram =
@@ -42,15 +49,15 @@ export const createMockubeProgram =
       await stdout.write(`${phrasesFor({ language }).stepRestarted}\n`);
       return 0;
     }
-    const namespaceFlagIndex = words.findIndex((word) => /^(?:-n|--namespace)$/.test(word));
-    // Remove the flag and its value from the arguments.
-    const [, namespaceArg] = namespaceFlagIndex < 0 ? [] : words.splice(namespaceFlagIndex, 2);
-    if (command !== "why" || words.length === 0 || words.some((word) => word.startsWith("-"))) {
+
+    const { namespaceArg, targets } = splitNamespaceFlag(words);
+    if (command !== "why" || targets.length === 0 || targets.some((word) => word.startsWith("-"))) {
       await stderr.write(`${usage(args, textsFor(language))}\n`);
       return 1;
     }
+
     const namespace = namespaceArg ?? (await process.until(readCurrentNamespace(process)));
-    for (const object of parseTargetArguments(words)) {
+    for (const object of parseTargetArguments(targets)) {
       const { text } = await process.until(owner.cluster.why(object, { namespace, language }));
       await stdout.write(`${text.trimEnd()}\n`);
     }

@@ -16,60 +16,69 @@ const MAX_BATCH_LENGTH = 16 * 1024;
  * Batches the output of one turn of the event loop for the browser. Applies backpressure if the batch is full or the
  * browser is slow.
  */
-function createOutput() {
-  const decoder = new StringDecoder();
-  let onText = (_: string): void => {};
-  let text = "";
-  let isPaused = false;
-  let pendingWrite: (() => void) | undefined;
-  const releaseWriter = (): void => {
-    const next = pendingWrite;
-    pendingWrite = undefined;
-    next?.();
-  };
-  function flush(): void {
-    const batch = text;
-    text = "";
-    onText(batch);
-    if (!isPaused) releaseWriter();
-  }
-  const stream = new Writable({
-    write(bytes: Buffer, _, done) {
-      if (text === "") setImmediate(flush);
-      text += decoder.write(bytes);
-      if (isPaused || text.length > MAX_BATCH_LENGTH) pendingWrite = done;
+class BatchedTerminalOutput {
+  private readonly decoder = new StringDecoder();
+  private listener: ((text: string) => void) | undefined;
+  private batch = "";
+  private isPaused = false;
+  /** The callback of a write that is held back. The stream delivers no more output until it is called. */
+  private finishBlockedWrite: (() => void) | undefined;
+
+  readonly stream = new Writable({
+    write: (bytes: Buffer, _, done) => {
+      if (this.batch === "") setImmediate(() => this.flush());
+      this.batch += this.decoder.write(bytes);
+      if (this.isPaused || this.batch.length > MAX_BATCH_LENGTH) this.finishBlockedWrite = done;
       else done();
     },
   });
-  return {
-    stream,
-    onData(listener: (text: string) => void): void {
-      onText = listener;
-    },
-    pause(): void {
-      isPaused = true;
-    },
-    resume(): void {
-      isPaused = false;
-      releaseWriter();
-    },
-  };
+
+  onData(listener: (text: string) => void): void {
+    this.listener = listener;
+  }
+
+  pause(): void {
+    this.isPaused = true;
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    this.unblockWriter();
+  }
+
+  private flush(): void {
+    const { batch } = this;
+    this.batch = "";
+    this.listener?.(batch);
+    if (!this.isPaused) this.unblockWriter();
+  }
+
+  private unblockWriter(): void {
+    const finishWrite = this.finishBlockedWrite;
+    this.finishBlockedWrite = undefined;
+    finishWrite?.();
+  }
 }
 
 /** Creates a shell that starts once the browser reports its size, so that the prompt is drawn only once. */
 export function openShell(container: RunningContainer, command: readonly string[]): TerminalShell {
   const stdin = new PassThrough();
-  const { stream: stdout, ...output } = createOutput();
+  const output = new BatchedTerminalOutput();
+  const stdout = output.stream;
   let shell: ContainerCommand | undefined;
   let notifyExit = (): void => {};
+
   function startShell(size: WindowSize): ContainerCommand {
     const started = container.exec(command, { stdin, stdout }, size);
-    // Wait a turn, so that the last output is sent first.
+    // Report the exit one turn of the event loop later, so that the last batch of output is sent first.
     void started.exited.then(() => setImmediate(() => notifyExit()));
     return started;
   }
+
   return {
-    ...output,
+    onData: (listener) => output.onData(listener),
+    pause: () => output.pause(),
+    resume: () => output.resume(),
     onExit(done) {
       notifyExit = done;
     },

@@ -39,6 +39,7 @@ export async function runScript(
     killReason = reason;
     command.kill();
   }
+
   const stdout = createCollector(() => kill(TOO_MUCH_OUTPUT));
   const stderr = createCollector(() => kill(TOO_MUCH_OUTPUT));
   const streams = { stdin: input && Readable.from(input), stdout: stdout.stream, stderr: stderr.stream };

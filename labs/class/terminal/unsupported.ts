@@ -36,7 +36,8 @@ function* commandsIn(node: unknown): Generator<ShellCommand> {
 /** Returns the first program that a script names and the terminal lacks. */
 function findMissingProgram(script: string): string | undefined {
   const { known } = listPrograms(laptopImage(DRY_RUN_PROGRAMS).layer);
-  const commands = [...commandsIn(parseScript(script, true))];
+  const isBash = true;
+  const commands = [...commandsIn(parseScript(script, isBash))];
   const functions = commands.flatMap((command) => (command.kind === "function" ? command.name : []));
   const names = commands.flatMap((command) => (command.kind === "simple" ? (command.words[0]?.plain ?? []) : []));
   return names.find((name) => {

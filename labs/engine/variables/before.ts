@@ -16,6 +16,12 @@ const CONFIG_MAP_PATH = `/api/v1/namespaces/kube-system/configmaps/${CONFIG_MAP_
 const keyOf = (step: number, getArgs: string): string =>
   `${step}-${createHash("sha256").update(getArgs).digest("hex").slice(0, 12)}`;
 
+/** Returns the objects in a result of `kubectl get`, which is a list, a single object or nothing. */
+function objectsIn(result: unknown): ApiObject[] {
+  if (!result) return [];
+  return (result as { items?: ApiObject[] }).items ?? [result as ApiObject];
+}
+
 /**
  * Saves the UIDs of a step's objects. `results` maps each check's `kubectl get` arguments to the returned object or
  * list, or to undefined if nothing was found.
@@ -23,8 +29,8 @@ const keyOf = (step: number, getArgs: string): string =>
 export async function saveUids(api: ClusterApi, step: number, results: ReadonlyMap<string, unknown>): Promise<void> {
   const data: Record<string, string> = {};
   for (const [getArgs, result] of results) {
-    const objects = result ? ((result as { items?: ApiObject[] }).items ?? [result as ApiObject]) : [];
-    data[keyOf(step, getArgs)] = objects.map(({ metadata }) => metadata.uid).join(" ");
+    const uids = objectsIn(result).map(({ metadata }) => metadata.uid);
+    data[keyOf(step, getArgs)] = uids.join(" ");
   }
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: CONFIG_MAP_NAME }, data };
   // Use one field manager per step, so that one exam task's apply does not remove another's records.

@@ -42,8 +42,11 @@ function resolveBindings(store: StoreView, kind: Kind<RoleBinding>, user: UserIn
     const subject = (binding.subjects ?? []).find((subject) => appliesTo(subject, user, namespace));
     if (!subject) continue;
     const rules = getRoleReferenceRules(store, binding.roleRef, namespace);
-    if (Array.isArray(rules)) for (const rule of rules) result.push({ rule, binding, subject });
-    else result.push(rules as MissingRole);
+    if (Array.isArray(rules)) {
+      for (const rule of rules) result.push({ rule, binding, subject });
+    } else {
+      result.push(rules as MissingRole);
+    }
   }
   return result;
 }

@@ -96,8 +96,8 @@ export function signingKey(text: string): SigningKey {
 export function publicKeys(text: string): PublicKey[] {
   const keys = parsePemBlocks(text).flatMap(({ label, pem }) => {
     const key = tryParseKey(() => createPublicKey(pem));
-    // As upstream, ignore RSA public keys in PKCS#1 format, and EC private keys in PKCS#8 format. It reads public keys
-    // only as PKIX, and EC private keys only as `EC PRIVATE KEY`.
+    // Upstream reads public keys only in PKIX format, and EC private keys only as `EC PRIVATE KEY`. So ignore RSA
+    // public keys in PKCS#1 format, and EC private keys in PKCS#8 format.
     const isUnsupported = label === "RSA PUBLIC KEY" || (label === "PRIVATE KEY" && key?.asymmetricKeyType === "ec");
     return key && !isUnsupported ? [publicKey(key)] : [];
   });

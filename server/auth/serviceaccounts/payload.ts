@@ -13,6 +13,7 @@ const jsonTypeName = (value: unknown): string => {
 const mismatch = (value: unknown, type: string): InvalidCredentialsError =>
   new InvalidCredentialsError(`json: cannot unmarshal ${jsonTypeName(value)} into Go value of type ${type}`);
 
+/** The decoder for each type of claim. Each throws Go's error if the value has another type. */
 const readers = {
   text(value: unknown): string {
     if (typeof value !== "string") throw mismatch(value, "string");
@@ -23,7 +24,9 @@ const readers = {
       throw new InvalidCredentialsError("go-jose/go-jose/jwt: expected number value to unmarshal NumericDate");
     return Math.trunc(value);
   },
+  /** A reference to an object. */
   ref: (value: unknown) => decodeStruct(value, "serviceaccount.ref", { name: "text", uid: "text" }),
+  /** The `kubernetes.io` claim, which names the objects that the token is bound to. */
   bound: (value: unknown) =>
     decodeStruct(value, "serviceaccount.kubernetes", {
       namespace: "text",
@@ -56,6 +59,7 @@ function decodeAudience(value: unknown): readonly string[] {
   throw new InvalidCredentialsError("go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience");
 }
 
+/** The standard JWT claims (RFC 7519), except for the audience. */
 const REGISTERED = { exp: "date", iat: "date", iss: "text", jti: "text", nbf: "date", sub: "text" } as const;
 
 function decodePayload(

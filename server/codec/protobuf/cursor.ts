@@ -56,6 +56,7 @@ export class ProtobufCursor extends BinaryReader {
     return this.data.subarray(start, this.pos);
   }
 
+  /** Reads a length-prefixed UTF-8 string. */
   text(): string {
     const length = this.length();
     const start = this.pos;
@@ -63,6 +64,7 @@ export class ProtobufCursor extends BinaryReader {
     this.pos = end;
     const { data } = this;
     if (length > MAX_SHORT_STRING) return data.toString("utf8", start, end);
+    // A short ASCII string is built byte by byte.
     let text = "";
     for (let i = start; i < end; i++) {
       const byte = data[i];

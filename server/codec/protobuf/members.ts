@@ -38,8 +38,8 @@ function getMemberWriters(struct: string): readonly MemberWriter[] {
 
 /** Returns a field's value if it is worth caching. Metadata is not, because every write replaces it. */
 function cacheableMember(object: object, field: MessageField): object | undefined {
-  const member =
-    "jsonName" in field && field.jsonName !== "metadata" ? (object as EncodedFields)[field.jsonName] : undefined;
+  if (!("jsonName" in field) || field.jsonName === "metadata") return undefined;
+  const member = (object as EncodedFields)[field.jsonName];
   return typeof member === "object" && member !== null ? member : undefined;
 }
 
@@ -58,6 +58,7 @@ export function encodeMessage(struct: string, object: object, isStored = false):
     else write(sink, object as EncodedFields);
     if (member && isStored) spans.push([member, field, start, sink.length]);
   }
+
   const message = sink.finish();
   for (const [member, field, start, end] of spans) encodedMemberCache.set(member, { field, message, start, end });
   return message;

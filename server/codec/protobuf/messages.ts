@@ -47,9 +47,22 @@ export function getMessageDescriptor(struct: string): ProtobufMessage | undefine
   return message;
 }
 
+/** Finds the Go name of the struct that is embedded at `depth`, given the fields that come from it. */
+function embeddedStructName(fields: readonly FieldFact[], depth: number): string {
+  for (const { inlineGo, inlineProto, inlineOf } of fields) {
+    // A field that is embedded only one level deep has no `inlineGo`. Fall back to `inlineOf`, which names this struct
+    // only if the field is declared directly in it.
+    const isDeclaredHere = inlineProto?.length === depth + 1;
+    const name = inlineGo?.[depth] ?? (isDeclaredHere ? bareName(inlineOf ?? "") : undefined);
+    if (name) return name;
+  }
+  return "";
+}
+
 /** Builds a message descriptor. `depth` is the embedding depth of the fields. */
 function buildDescriptor(name: string, facts: readonly FieldFact[], depth: number): ProtobufMessage {
   const fields: MessageField[] = [];
+  // The fields of each embedded struct, by the field number of that struct.
   const embedded = new Map<number, FieldFact[]>();
   for (const fact of facts) {
     if (fact.proto === undefined) continue;
@@ -64,19 +77,12 @@ function buildDescriptor(name: string, facts: readonly FieldFact[], depth: numbe
       });
     else embedded.set(embeddingNumber, [...(embedded.get(embeddingNumber) ?? []), fact]);
   }
+
   for (const [number, embeddedFields] of embedded) {
-    // Get the embedded struct's Go name from one of its fields. A field that is embedded only one level deep has no
-    // `inlineGo`. The fallback is `inlineOf`, which is used only if the field is declared directly in this struct.
-    const goName =
-      embeddedFields
-        .map(
-          (field) =>
-            field.inlineGo?.[depth] ??
-            (field.inlineProto?.length === depth + 1 ? bareName(field.inlineOf ?? "") : undefined),
-        )
-        .find((candidate) => candidate) ?? "";
+    const goName = embeddedStructName(embeddedFields, depth);
     fields.push({ number, goName, message: buildDescriptor(goName, embeddedFields, depth + 1) });
   }
+
   fields.sort((a, b) => a.number - b.number);
   const byNumber: (MessageField | undefined)[] = [];
   for (const field of fields) byNumber[field.number] = field;

@@ -1,6 +1,9 @@
 /** Tracks the scanner's position in a YAML text, with the indentation and nesting there. */
 import { DASH, DOT, END, HASH, isBlank, isBlankOrEnd, isBreak, NEWLINE, RETURN } from "./chars.js";
 
+/** A syntax error within this many characters of the end of the text may be caused by a truncation. */
+const NEAR_END_CHARS = 8;
+
 /** A syntax error, with libyaml's message. */
 export class YamlSyntaxError extends Error {}
 
@@ -28,15 +31,15 @@ export class YamlCursor {
   fail(problem: string): never {
     // If the input has an invalid character, the text was cut off there. That can cause a syntax error near the end, so
     // report the encoding error instead.
-    if (this.encodingError !== undefined && this.offset >= this.text.length - 8)
+    if (this.encodingError !== undefined && this.offset >= this.text.length - NEAR_END_CHARS)
       throw new YamlSyntaxError(this.encodingError);
     throw new YamlSyntaxError(this.line > 0 ? `line ${this.line + 1}: ${problem}` : problem);
   }
 
   /** Skips a line break. */
   skipLineBreak(): void {
-    this.offset +=
-      this.text.charCodeAt(this.offset) === RETURN && this.text.charCodeAt(this.offset + 1) === NEWLINE ? 2 : 1;
+    const isCrLf = this.text.charCodeAt(this.offset) === RETURN && this.text.charCodeAt(this.offset + 1) === NEWLINE;
+    this.offset += isCrLf ? 2 : 1;
     this.line++;
     this.lineStart = this.offset;
   }

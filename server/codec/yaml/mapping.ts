@@ -29,7 +29,6 @@ export function toYamlKey(value: YamlScalar, text: string): YamlKey {
 
 /**
  * Formats a number as the shortest text that parses to the same float32, like Go's strconv.FormatFloat(f, 'g', -1, 32).
- * Source: strconv.FormatFloat(f, 'g', -1, 32): the shortest text for the same float32.
  */
 function formatFloat32(value: number): string {
   const single = Math.fround(value);
@@ -58,12 +57,14 @@ export class Mapping {
   private lastKey = "";
   private isSorted = true;
 
+  /** `duplicates` receives an error message for each duplicate key. */
   constructor(private readonly duplicates: string[]) {}
 
   set(key: YamlKey, value: unknown, line: number): void {
     const { name, type } = key;
     if (type === "nil" || type === "uint64") throwUnsupportedKey(key, value);
     if (Object.hasOwn(this.fields, name)) {
+      // Keys of different YAML types, such as `1` and `"1"`, are not duplicates.
       if (this.types?.get(name) === type)
         this.duplicates.push(`line ${line}: key ${formatKey(key)} already set in map`);
     } else {

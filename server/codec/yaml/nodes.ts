@@ -14,8 +14,10 @@ export class Nodes {
   private readonly values: (string | number)[] = [];
   /** Tags of scalars, names of aliases. */
   private readonly names = new Map<number, string>();
+  /** The collections that have begun but not ended, innermost last. */
   private readonly open: number[] = [];
 
+  /** Appends a node, and returns its index. `line` is zero-based. */
   add(kind: NodeKind, line: number, value: string | number, name?: string): number {
     const node = this.kinds.length;
     this.kinds.push(kind);
@@ -31,8 +33,10 @@ export class Nodes {
     return node;
   }
 
+  /** Ends the innermost open collection, and records the index of its `end` node. */
   end(): void {
-    this.values[this.open.pop() as number] = this.kinds.length;
+    const collection = this.open.pop() as number;
+    this.values[collection] = this.kinds.length;
     this.add("end", 0, 0);
   }
 

@@ -39,11 +39,8 @@ export async function deleteCollection(call: ResourceCall): Promise<void> {
   const rendering = call.negotiate();
   const parameters = parseListQuery(call.query);
   const selection = parseSelection(kind, parameters.labelSelector, parameters.fieldSelector);
-  const { options, dryRun } = parseDeleteQuery(
-    call.query,
-    auditOptions(request, await decodeDeleteOptions(request)),
-    server.services.kinds.release,
-  );
+  const bodyOptions = auditOptions(request, await decodeDeleteOptions(request));
+  const { options, dryRun } = parseDeleteQuery(call.query, bodyOptions, server.services.kinds.release);
   const page = await removeCollection(
     server.services,
     call.createRequestContext({ dryRun }),

@@ -19,12 +19,11 @@ export async function getObject(call: ResourceCall): Promise<void> {
   const rendering = call.negotiate();
   const version = call.query.get("resourceVersion") ?? "";
   const getFromState = (state: Services): VerbResponse => get(state, target, version);
-  return call.send(
+  const response =
     version === ""
       ? readOne(server.services, target, getFromState)
-      : read(server.services, target.kind, getFromState, target.namespace),
-    rendering,
-  );
+      : read(server.services, target.kind, getFromState, target.namespace);
+  return call.send(response, rendering);
 }
 
 async function write(
@@ -36,7 +35,8 @@ async function write(
   const rendering = call.negotiate();
   const ctx = call.createRequestContext(parseWriteQuery(call.query, options));
   const { release } = server.services.kinds;
-  const object = auditObject(request, kind, await decodeBody(request, kind.schema, kind, ctx, { release }), release);
+  const decoded = await decodeBody(request, kind.schema, kind, ctx, { release });
+  const object = auditObject(request, kind, decoded, release);
   return call.send(await verb(server.services, ctx, target, object), rendering);
 }
 
@@ -46,10 +46,7 @@ export const updateObject = (call: ResourceCall): Promise<void> => write(call, "
 export async function deleteObject(call: ResourceCall): Promise<void> {
   const { request, server, target } = call;
   const rendering = call.negotiate();
-  const { options, dryRun } = parseDeleteQuery(
-    call.query,
-    auditOptions(request, await decodeDeleteOptions(request)),
-    server.services.kinds.release,
-  );
+  const bodyOptions = auditOptions(request, await decodeDeleteOptions(request));
+  const { options, dryRun } = parseDeleteQuery(call.query, bodyOptions, server.services.kinds.release);
   return call.send(await remove(server.services, call.createRequestContext({ dryRun }), target, options), rendering);
 }

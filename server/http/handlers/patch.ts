@@ -17,6 +17,7 @@ export async function patchObject(call: ResourceCall, responseKind = call.kind):
   const isApply = type === "application/apply-patch+yaml";
   const options = parseWriteQuery(call.query, "PatchOptions", isApply);
   const ctx = call.createRequestContext(options);
+
   const { release } = server.services.kinds;
   if (!isApply && release.features.EarlyPatchDecoding) checkPatchSyntax(request);
   const body: PatchBody = isApply

@@ -22,16 +22,9 @@ async function updateScale(call: ResourceCall): Promise<void> {
   const scale = await decodeBody(request, SCALE_SCHEMA, expected, ctx).catch((error) => {
     throw routing.scaleError(error);
   });
-  return call.send(
-    await putScale(
-      server.services,
-      ctx,
-      target,
-      auditObject(request, routing.scale, scale, server.services.kinds.release),
-    ),
-    rendering,
-    routing.scale,
-  );
+  const audited = auditObject(request, routing.scale, scale, server.services.kinds.release);
+  const response = await putScale(server.services, ctx, target, audited);
+  return call.send(response, rendering, routing.scale);
 }
 
 async function patchScale(call: ResourceCall): Promise<void> {

@@ -20,21 +20,28 @@ export async function watchCollection(
   const { kind, path, reply, request, server } = call;
   const { services, clock, streams } = server;
   const protobuf = await getProtobufEncoder(accepted.mediaType);
+
+  // The watch writes to Node's response directly, so copy the headers that were set through Fastify.
   const response = reply.raw;
-  for (const [name, value] of Object.entries(reply.getHeaders()))
+  for (const [name, value] of Object.entries(reply.getHeaders())) {
     if (value !== undefined) response.setHeader(name, value as string);
+  }
+
   const connection = getWebSocketConnection(request.raw);
   const isCompressed =
     services.kinds.release.features.WatchListCompression &&
     query.sendInitialEvents &&
     query.allowWatchBookmarks &&
     acceptsGzip(request.headers["accept-encoding"]);
+  const createBodyOutput = isCompressed ? gzipBodyOutput : bodyOutput;
   const rawOutput = connection
     ? await webSocketOutput(response, connection, protobuf !== undefined)
-    : (isCompressed ? gzipBodyOutput : bodyOutput)(response);
+    : createBodyOutput(response);
   if (!rawOutput) return void reply.hijack();
   const output = makePausable(rawOutput, server.metrics?.watchEventCounter(kind));
+  // An injected fault can make the watch send nothing.
   if (isSilentFromStart(server.hit, query)) output.hold();
+
   const stop = streamWatch(services, clock, () => services.random(), output, {
     kind,
     namespace: path.namespace,
@@ -46,10 +53,11 @@ export async function watchCollection(
   });
   reply.hijack();
   streams.add(stop);
+
+  // Register the watch, so that faults that are injected later can affect it.
   const getTarget = () => getFaultTarget(call);
-  const unregister = registerWatch(server, request, getTarget, output, () =>
-    stop(tooOldToWatch(query.resourceVersion, services.store.revision)),
-  );
+  const expire = () => stop(tooOldToWatch(query.resourceVersion, services.store.revision));
+  const unregister = registerWatch(server, request, getTarget, output, expire);
   output.onClose(() => {
     streams.delete(stop);
     unregister();

@@ -24,8 +24,8 @@ import {
  * return.
  */
 const PATCHES = {
-  ApplyConfiguration: ["applyConfiguration", "Object"],
-  JSONPatch: ["jsonPatch", "list(JSONPatch)"],
+  ApplyConfiguration: { field: "applyConfiguration", expectedType: "Object" },
+  JSONPatch: { field: "jsonPatch", expectedType: "list(JSONPatch)" },
 } as const;
 
 function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: string): FieldError[] {
@@ -33,8 +33,8 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   if (type === "") return [required(`${path}.patchType`)];
   if (type !== "ApplyConfiguration" && type !== "JSONPatch")
     return [notSupported(`${path}.patchType`, type, Object.keys(PATCHES))];
-  const [field, expectedType] = PATCHES[type];
-  const otherField = field === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
+
+  const { field, expectedType } = PATCHES[type];
   const patch = mutation[field];
   const errors: FieldError[] = [];
   const expression = patch?.expression?.trim() ?? "";
@@ -42,18 +42,25 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   if (!patch) errors.push(required(fieldPath, `must be specified when patchType is ${type}`));
   else if (expression === "") errors.push(required(`${fieldPath}.expression`));
   else errors.push(...compiler.errors(expression, [expectedType], `${fieldPath}.expression`, { patches: true }));
+
+  const otherField = field === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
   if (mutation[otherField])
     errors.push(invalid(`${path}.${otherField}`, `{${otherField}}`, `must not be specified when patchType is ${type}`));
   return errors;
 }
 
-function validateSpec(object: MutatingAdmissionPolicy, checksConditions: boolean): FieldError[] {
+function validateSpec(
+  object: MutatingAdmissionPolicy,
+  { checksConditions }: { checksConditions: boolean },
+): FieldError[] {
   const spec = object.spec ?? {};
   const { mutations = [], reinvocationPolicy = "" } = spec;
   const params = Boolean(spec.paramKind);
-  const compiler = new PolicyCompiler({ params }, true);
+  const hasVariables = true;
+  const compiler = new PolicyCompiler({ params }, hasVariables);
+  const isRequired = true;
   return [
-    ...oneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", true),
+    ...oneOf(spec.failurePolicy, FAILURE_POLICIES, "spec.failurePolicy", isRequired),
     ...validateParamKind(spec.paramKind, "spec.paramKind"),
     ...validateMatchConstraints(spec.matchConstraints, "spec.matchConstraints"),
     ...validateMutatingOperations(spec.matchConstraints, "spec.matchConstraints"),
@@ -61,7 +68,7 @@ function validateSpec(object: MutatingAdmissionPolicy, checksConditions: boolean
     ...compiler.validateVariables(spec.variables, "spec.variables"),
     ...(mutations.length === 0 ? [required("spec.mutations", "mutations must contain at least one item")] : []),
     ...mutations.flatMap((mutation, i) => validateMutation(mutation, compiler, `spec.mutations[${i}]`)),
-    ...oneOf(reinvocationPolicy || undefined, REINVOCATION_POLICIES, "spec.reinvocationPolicy", true),
+    ...oneOf(reinvocationPolicy || undefined, REINVOCATION_POLICIES, "spec.reinvocationPolicy", isRequired),
   ];
 }
 
@@ -70,10 +77,10 @@ export const mutatingAdmissionPolicy: Kind<MutatingAdmissionPolicy> = {
   storageVersion: "v1beta1",
   overrides: (features) => (features.MutatingPoliciesStoredAsV1 ? { storageVersion: undefined } : undefined),
   defaults: defaultPolicy,
-  validate: (object) => validateSpec(object, true),
+  validate: (object) => validateSpec(object, { checksConditions: true }),
   validateUpdate: (object, old) => [
     ...validateObjectMeta(object.metadata, false, nameIsDNSSubdomain),
-    ...validateSpec(object, conditionsChanged(object, old)),
+    ...validateSpec(object, { checksConditions: conditionsChanged(object, old) }),
   ],
   printer: mutatingPolicyPrinter,
 };

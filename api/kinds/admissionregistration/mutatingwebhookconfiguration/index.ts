@@ -7,11 +7,13 @@ import { webhookPrinter } from "../printers.js";
 import { webhookWarnings } from "../virtual-resources.js";
 import { validateWebhooks, validateWebhooksUpdate } from "../webhooks.js";
 
+const IS_MUTATING = true;
+
 export const mutatingWebhookConfiguration: Kind<MutatingWebhookConfiguration> = {
   ...admissionKind("MutatingWebhookConfiguration"),
-  defaults: (object) => defaultWebhooks(object, true),
-  validate: (object) => validateWebhooks(object, true),
-  validateUpdate: (object, old) => validateWebhooksUpdate(object, old, true),
+  defaults: (object) => defaultWebhooks(object, IS_MUTATING),
+  validate: (object) => validateWebhooks(object, IS_MUTATING),
+  validateUpdate: (object, old) => validateWebhooksUpdate(object, old, IS_MUTATING),
   printer: webhookPrinter,
   warnings: webhookWarnings,
 };

@@ -11,8 +11,8 @@ import type { KindSchema } from "../../schema/schema.js";
 import type { GoScalar, GoSpecial, TypeRef } from "../../schema/types.js";
 
 /**
- * Wraps a CEL type as a DeclType whose size bounds are zero. The bounds are only for cost estimates, which policy
- * expressions do not get.
+ * Wraps a CEL type as a DeclType whose size bounds are zero. The bounds are used only to estimate costs, and the cost
+ * of policy expressions is not estimated.
  */
 const withoutSizes = (type: CelType): DeclType => ({ type, maxElements: 0, minSize: 0 });
 
@@ -71,6 +71,7 @@ class Struct implements DeclType {
 function toDeclType(ref: TypeRef, outer: readonly string[]): DeclType | undefined {
   switch (ref.k) {
     case "scalar":
+      // All scalars that are not in the table are integers.
       return SCALARS[ref.name] ?? withoutSizes(INT);
     case "special":
       return SPECIALS[ref.name];
@@ -78,7 +79,9 @@ function toDeclType(ref: TypeRef, outer: readonly string[]): DeclType | undefine
       return outer.includes(ref.name) ? EMPTY_OBJECT : new Struct(ref.name, outer);
     default: {
       const element = toDeclType(ref.of, outer);
-      return element && { ...withoutSizes(ref.k === "list" ? listType(DYN) : mapType(STRING, DYN)), element };
+      if (!element) return undefined;
+      const collectionType = ref.k === "list" ? listType(DYN) : mapType(STRING, DYN);
+      return { ...withoutSizes(collectionType), element };
     }
   }
 }

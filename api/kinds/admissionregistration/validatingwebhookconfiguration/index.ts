@@ -7,11 +7,13 @@ import { webhookPrinter } from "../printers.js";
 import { webhookWarnings } from "../virtual-resources.js";
 import { validateWebhooks, validateWebhooksUpdate } from "../webhooks.js";
 
+const IS_MUTATING = false;
+
 export const validatingWebhookConfiguration: Kind<ValidatingWebhookConfiguration> = {
   ...admissionKind("ValidatingWebhookConfiguration"),
-  defaults: (object) => defaultWebhooks(object, false),
-  validate: (object) => validateWebhooks(object, false),
-  validateUpdate: (object, old) => validateWebhooksUpdate(object, old, false),
+  defaults: (object) => defaultWebhooks(object, IS_MUTATING),
+  validate: (object) => validateWebhooks(object, IS_MUTATING),
+  validateUpdate: (object, old) => validateWebhooksUpdate(object, old, IS_MUTATING),
   printer: webhookPrinter,
   warnings: webhookWarnings,
 };

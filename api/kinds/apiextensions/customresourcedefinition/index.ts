@@ -26,6 +26,25 @@ function defaultStoredVersions(object: CustomResourceDefinition): void {
   if (object.status && !object.status.storedVersions?.length) object.status.storedVersions = storedVersions(object, []);
 }
 
+function defaultDefinition(object: CustomResourceDefinition): void {
+  object.spec ??= emptyStruct();
+  const { spec } = object;
+  const { kind = "" } = spec.names ?? {};
+  if (kind) {
+    spec.names.singular ||= kind.toLowerCase();
+    spec.names.listKind ||= `${kind}List`;
+  }
+
+  spec.conversion ??= { strategy: "None" };
+  const { service } = spec.conversion.webhook?.clientConfig ?? {};
+  if (service) service.port ??= 443;
+  // Upstream's internal type inlines the webhook's fields, so an empty `webhook` does not survive a round trip.
+  const { webhook } = spec.conversion;
+  if (webhook && !webhook.clientConfig && !webhook.conversionReviewVersions) delete spec.conversion.webhook;
+
+  defaultStoredVersions(object);
+}
+
 export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   ...builtInKind("apiextensions.k8s.io/v1", "CustomResourceDefinition"),
   shortNames: ["crd", "crds"],
@@ -38,22 +57,7 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   storedJson: storedForm,
   generation: "spec",
   allowUnconditionalUpdate: false,
-  defaults(object) {
-    object.spec ??= emptyStruct();
-    const { spec } = object;
-    const { kind = "" } = spec.names ?? {};
-    if (kind) {
-      spec.names.singular ||= kind.toLowerCase();
-      spec.names.listKind ||= `${kind}List`;
-    }
-    spec.conversion ??= { strategy: "None" };
-    const { service } = spec.conversion.webhook?.clientConfig ?? {};
-    if (service) service.port ??= 443;
-    // Upstream's internal type inlines the webhook's fields, so an empty `webhook` does not survive a round trip.
-    const { webhook } = spec.conversion;
-    if (webhook && !webhook.clientConfig && !webhook.conversionReviewVersions) delete spec.conversion.webhook;
-    defaultStoredVersions(object);
-  },
+  defaults: defaultDefinition,
   validateName: definitionName,
   prepareForCreate(object) {
     object.status = {

@@ -14,7 +14,7 @@ const defaultScaleUp = (): Partial<HPAScalingRules> => ({
     { type: "Percent", value: 100, periodSeconds: PERIOD_SECONDS },
   ],
 });
-/** The scale-down rules have no default stabilization window: it is an option of the controller. */
+/** The scale-down rules have no default stabilization window, because that default is an option of the controller. */
 const defaultScaleDown = (): Partial<HPAScalingRules> => ({
   selectPolicy: "Max",
   policies: [{ type: "Percent", value: 100, periodSeconds: PERIOD_SECONDS }],

@@ -12,6 +12,7 @@ import type { Release } from "../../releases/types.js";
 import type { Scale } from "../../schema/api/autoscaling.v1.js";
 import { validateKubeObjectMeta, validateManagedFields, validateNonnegative } from "../../validation/metadata.js";
 
+// Unlike the Name column of other kinds, this one has no `format`.
 const { format: _, ...NAME } = NAME_COLUMN;
 
 /** Source: pkg/apis/autoscaling/validation ValidateScale. */

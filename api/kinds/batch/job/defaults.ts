@@ -4,11 +4,13 @@ import { emptyStruct } from "../../object.js";
 import type { Job, JobSpec } from "../../schema/api/batch.v1.js";
 
 const MAX_INT32 = 2147483647;
+const DEFAULT_BACKOFF_LIMIT = 6;
 
 /** Applies the defaults that Jobs share with a CronJob's job template. */
 export function defaultJobParts(spec: JobSpec): void {
-  for (const rule of spec.podFailurePolicy?.rules ?? [])
+  for (const rule of spec.podFailurePolicy?.rules ?? []) {
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";
+  }
   spec.template ??= emptyStruct();
   defaultPodTemplate(spec.template);
 }
@@ -19,7 +21,7 @@ export function defaultJob(object: Job): void {
   defaultJobParts(spec);
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
   spec.parallelism ??= 1;
-  spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? 6 : MAX_INT32;
+  spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? DEFAULT_BACKOFF_LIMIT : MAX_INT32;
   defaultJobLabels(object);
   spec.completionMode ??= "NonIndexed";
   spec.suspend ??= false;

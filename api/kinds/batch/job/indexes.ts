@@ -12,17 +12,13 @@ export type IndexInterval = readonly [first: number, last: number];
 export class IndexesError extends Error {}
 
 /**
- * Parses a decimal integer with an optional sign. Throws IndexesError if it is invalid. Source: Go's strconv.Atoi, for
- * signs and digits only.
+ * Parses a decimal index with an optional sign, like Go's strconv.Atoi. Throws IndexesError if it is invalid or too
+ * large.
  */
-function toIndex(text: string): number {
+function parseIndex(text: string, completions: number): number {
   if (!/^[+-]?\d+$/.test(text) || parseInt64(text) === undefined)
     throw new IndexesError(`cannot convert string to integer for index: ${quote(text)}`);
-  return Number(text);
-}
-
-function parseIndex(text: string, completions: number): number {
-  const index = toIndex(text);
+  const index = Number(text);
   if (index >= completions) throw new IndexesError(`too large index: ${quote(text)}`);
   return index;
 }
@@ -55,19 +51,22 @@ export function countIndexes(text: string, completions: number): number {
   return total;
 }
 
+const parseValidIntervals = (text: string, completions: number): IndexInterval[] =>
+  text.split(",").flatMap((part) => {
+    try {
+      return [parseInterval(part, completions)];
+    } catch {
+      return [];
+    }
+  });
+
 /** Finds the first index that is both completed and failed. Skips malformed entries, which other checks report. */
 export function overlapAt(completed: string, failed: string, completions: number): number | undefined {
   if (completed === "" || failed === "") return undefined;
-  const parseValidIntervals = (text: string): IndexInterval[] =>
-    text.split(",").flatMap((part) => {
-      try {
-        return [parseInterval(part, completions)];
-      } catch {
-        return [];
-      }
-    });
-  const completedIntervals = parseValidIntervals(completed);
-  const failedIntervals = parseValidIntervals(failed);
+  const completedIntervals = parseValidIntervals(completed, completions);
+  const failedIntervals = parseValidIntervals(failed, completions);
+
+  // Walk both sorted lists, always moving past the interval that starts first.
   let i = 0;
   let j = 0;
   while (i < completedIntervals.length && j < failedIntervals.length) {

@@ -56,13 +56,12 @@ export function validateGeneratedSelector(job: Job, requirePrefixedLabels: boole
     ...(requirePrefixedLabels ? { [CONTROLLER_UID]: uid, [JOB_NAME]: name } : {}),
   };
   const labels = job.spec.template?.metadata?.labels;
-  return [
-    ...(uid ? [] : [required("metadata.uid")]),
-    ...Object.entries(expected).flatMap(([key, value]) =>
-      validateHasLabel(labels, key, value, "spec.template.metadata"),
-    ),
-    ...(compileSelector(selector)?.matches(expected) === false
-      ? [invalid("spec.selector", showSelector(selector), "`selector` not auto-generated")]
-      : []),
-  ];
+  const errors = uid ? [] : [required("metadata.uid")];
+  for (const [key, value] of Object.entries(expected))
+    errors.push(...validateHasLabel(labels, key, value, "spec.template.metadata"));
+
+  const compiled = compileSelector(selector);
+  if (compiled && !compiled.matches(expected))
+    errors.push(invalid("spec.selector", showSelector(selector), "`selector` not auto-generated"));
+  return errors;
 }

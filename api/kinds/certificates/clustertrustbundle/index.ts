@@ -37,7 +37,10 @@ function validateTrustAnchors(pem: string): FieldError[] {
     const problem = findAnchorProblem(block);
     return problem ? [invalidBundle(`entry ${i} ${problem}`)] : [];
   });
-  if (errors.length > 0) return errors;
+  return errors.length > 0 ? errors : validateNoDuplicates(blocks);
+}
+
+function validateNoDuplicates(blocks: readonly PemBlock[]): FieldError[] {
   const indexesByAnchor = new Map<string, number[]>();
   for (const [i, { bytes }] of blocks.entries()) {
     const anchor = bytes.toString("base64");

@@ -57,6 +57,9 @@ export function validateImmutableData(
   return errors;
 }
 
+/** Upstream defaults `data` to an empty map. */
+const withDefaultData = (object: ConfigMap): ConfigMap => ({ ...object, data: object.data ?? {} });
+
 export const configMap: Kind<ConfigMap> = {
   ...builtInKind("v1", "ConfigMap"),
   shortNames: ["cm"],
@@ -64,11 +67,7 @@ export const configMap: Kind<ConfigMap> = {
   validate,
   validateUpdate: (object, old) => [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    // upstream defaults `data` to an empty map
-    ...validateImmutableData({ ...object, data: object.data ?? {} }, { ...old, data: old.data ?? {} }, [
-      "data",
-      "binaryData",
-    ]),
+    ...validateImmutableData(withDefaultData(object), withDefaultData(old), ["data", "binaryData"]),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validate(object),
   ],

@@ -36,6 +36,25 @@ const finalizerErrors = (name: string, path: string): FieldError[] => [
 const validate = (object: Namespace): FieldError[] =>
   (object.spec?.finalizers ?? []).flatMap((name: string) => finalizerErrors(name, "spec.finalizers"));
 
+function validateStatusUpdate(object: Namespace, old: Namespace): FieldError[] {
+  const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
+  const phase = object.status?.phase ?? "";
+  const deleting = object.metadata.deletionTimestamp !== undefined;
+  if (!deleting && phase !== "Active")
+    errors.push(invalid("status.Phase", typed(phase), "may only be 'Active' if `deletionTimestamp` is empty"));
+  if (deleting && phase !== "Terminating")
+    errors.push(invalid("status.Phase", typed(phase), "may only be 'Terminating' if `deletionTimestamp` is not empty"));
+  return errors;
+}
+
+/** Validates a write to the `finalize` subresource, which is the only way to change `spec.finalizers`. */
+const validateFinalizeUpdate = (object: Namespace, old: Namespace): FieldError[] => [
+  ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
+  ...(object.spec?.finalizers ?? []).flatMap((name: string, i: number) =>
+    finalizerErrors(name, `spec.finalizers[${i}]`),
+  ),
+];
+
 export const namespace: Kind<Namespace> = {
   ...builtInKind("v1", "Namespace"),
   shortNames: ["ns"],
@@ -65,18 +84,7 @@ export const namespace: Kind<Namespace> = {
   selectable: { "status.phase": (namespace) => namespace.status?.phase ?? "" },
   status: statusView({
     prepareForUpdate: setNameLabel,
-    validateUpdate(object, old) {
-      const errors = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-      const phase = object.status?.phase ?? "";
-      const deleting = object.metadata.deletionTimestamp !== undefined;
-      if (!deleting && phase !== "Active")
-        errors.push(invalid("status.Phase", typed(phase), "may only be 'Active' if `deletionTimestamp` is empty"));
-      if (deleting && phase !== "Terminating")
-        errors.push(
-          invalid("status.Phase", typed(phase), "may only be 'Terminating' if `deletionTimestamp` is not empty"),
-        );
-      return errors;
-    },
+    validateUpdate: validateStatusUpdate,
   }),
   views: [
     {
@@ -88,12 +96,7 @@ export const namespace: Kind<Namespace> = {
         object.status = old.status;
         setNameLabel(object);
       },
-      validateUpdate: (object, old) => [
-        ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-        ...(object.spec?.finalizers ?? []).flatMap((name: string, i: number) =>
-          finalizerErrors(name, `spec.finalizers[${i}]`),
-        ),
-      ],
+      validateUpdate: validateFinalizeUpdate,
     },
   ],
   printer: objectPrinter([column("Status", "string", "The status of the namespace"), AGE_COLUMN], (namespace) => [

@@ -43,22 +43,26 @@ function parseTaints(text: string): Taint[] | string {
   return typeof taints === "string" ? taints : taints.map((taint) => ({ key: "", value: "", effect: "", ...taint }));
 }
 
+function validateAvoidPodsEntry(entry: unknown, i: number): FieldError[] {
+  const fieldPath = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
+  const signature = isFields(entry) && isFields(entry.podSignature) ? entry.podSignature : {};
+  if (!isFields(signature.podController)) return [required(fieldPath)];
+  return signature.podController.controller === false
+    ? [invalid(`${fieldPath}.PodController.Controller`, false, "must point to a controller")]
+    : [];
+}
+
 function validateAvoidPods(text: string): FieldError[] {
   // the error prints the annotation's name as the value
   const reject = (error: string): FieldError[] => [invalid(`${PATH}.AvoidPods`, AVOID_PODS, error)];
   const error = goJSONError(text, "object", "v1.AvoidPods");
   if (error) return reject(error);
-  const entries = ((lowercaseKeys(JSON.parse(text)) ?? {}) as AnnotationFields).preferAvoidPods ?? [];
+
+  const avoidPods = (lowercaseKeys(JSON.parse(text)) ?? {}) as AnnotationFields;
+  const entries = avoidPods.preferAvoidPods ?? [];
   if (!Array.isArray(entries))
     return reject(mismatch(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"));
-  return entries.flatMap((entry: unknown, i) => {
-    const fieldPath = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
-    const signature = isFields(entry) && isFields(entry.podSignature) ? entry.podSignature : {};
-    if (!isFields(signature.podController)) return [required(fieldPath)];
-    return signature.podController.controller === false
-      ? [invalid(`${fieldPath}.PodController.Controller`, false, "must point to a controller")]
-      : [];
-  });
+  return entries.flatMap(validateAvoidPodsEntry);
 }
 
 /** Validates a node's legacy annotations. */

@@ -41,6 +41,7 @@ export const node: Kind<Node> = {
   ...builtInKind("v1", "Node"),
   shortNames: ["no"],
   namespaced: false,
+  // Upstream still stores Nodes under their original name.
   storagePath: "minions",
   defaults(object) {
     joinPodCIDRs(object);

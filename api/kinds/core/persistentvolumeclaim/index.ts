@@ -52,13 +52,10 @@ export const persistentVolumeClaim: Kind<PersistentVolumeClaim> = {
     if (!object.status.phase) object.status.phase = "Pending";
     object.spec ??= {};
     object.spec.volumeMode ??= "Filesystem";
-    for (const list of [
-      object.spec.resources?.limits,
-      object.spec.resources?.requests,
-      object.status.capacity,
-      object.status.allocatedResources,
-    ])
-      roundAmounts(list);
+    roundAmounts(object.spec.resources?.limits);
+    roundAmounts(object.spec.resources?.requests);
+    roundAmounts(object.status.capacity);
+    roundAmounts(object.status.allocatedResources);
   },
   prepareForCreate(object) {
     object.status = {};

@@ -42,16 +42,16 @@ const toInternalParent = (parent: ParentReference | undefined): object | null =>
 
 function validateUpdate(object: IPAddress, old: IPAddress): FieldError[] {
   const parent = toInternalParent(parentOf(object));
+  const isParentUnchanged = semanticEqual(parent, toInternalParent(parentOf(old)));
   return [
     ...validateKubeObjectMeta(object.metadata, false, nameIsAddress),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(semanticEqual(parent, toInternalParent(parentOf(old)))
-      ? []
-      : [invalid(PARENT_PATH, parent, FIELD_IS_IMMUTABLE)]),
+    ...(isParentUnchanged ? [] : [invalid(PARENT_PATH, parent, FIELD_IS_IMMUTABLE)]),
   ];
 }
 
+/** Formats a parent as `resource[.group][/namespace]/name`. */
 function parentText(parent: ParentReference | undefined): string {
   if (!parent) return "<none>";
   const resource = (parent.group ? `${parent.resource}.${parent.group}` : (parent.resource ?? "")).toLowerCase();

@@ -17,8 +17,9 @@ export const networkPolicy: Kind<NetworkPolicy> = {
   defaults(object) {
     object.spec ??= {};
     const { spec } = object;
-    for (const rule of [...(spec.ingress ?? []), ...(spec.egress ?? [])])
+    for (const rule of [...(spec.ingress ?? []), ...(spec.egress ?? [])]) {
       for (const port of rule.ports ?? []) port.protocol ??= "TCP";
+    }
     // By default, a policy always applies to ingress. It applies to egress only if it has egress rules.
     if (!spec.policyTypes?.length) spec.policyTypes = spec.egress?.length ? ["Ingress", "Egress"] : ["Ingress"];
   },

@@ -17,9 +17,9 @@ function validateCIDRs(cidrs: readonly string[]): FieldError[] {
   // the error prints the spec in its internal form
   if (cidrs.length > 2) return [invalid(PATH, { CIDRs: cidrs }, "may only hold up to 2 values")];
   const errors = cidrs.flatMap((cidr, i) => isValidCIDR(`${PATH}[${i}]`, cidr));
-  const [isFirstIPv4, isSecondIPv4] = cidrs.map((cidr) => parseCIDRSloppy(cidr)?.ip.is4);
-  if (cidrs.length === 2 && isFirstIPv4 !== undefined && isFirstIPv4 === isSecondIPv4)
-    errors.push(invalid(PATH, cidrs, ONE_OF_EACH));
+  const [first, second] = cidrs.map((cidr) => parseCIDRSloppy(cidr));
+  const areSameFamily = first && second && first.ip.is4 === second.ip.is4;
+  if (areSameFamily) errors.push(invalid(PATH, cidrs, ONE_OF_EACH));
   return errors;
 }
 

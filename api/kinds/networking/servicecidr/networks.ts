@@ -22,26 +22,31 @@ export const overlapping = (object: ServiceCIDR, serviceCidrs: readonly ServiceC
     .filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => overlap(a, b))))
     .map(nameOf);
 
+/** Whether an IPv4 address has all of the network's host bits set. */
+function isBroadcastAddress(network: ParsedCIDR, ip: ParsedIP): boolean {
+  // An IPv4 address is the last four of the 16 bytes.
+  const address = ip.bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0);
+  const networkSize = 2 ** (32 - network.prefix);
+  return address % networkSize === networkSize - 1;
+}
+
 /**
  * Whether an IP in the network can be assigned to a Service. Excludes the network address and the IPv4 broadcast
  * address. Source: PrefixContainsIP.
  */
 function isAssignable(network: ParsedCIDR, ip: ParsedIP): boolean {
-  if ((network.bits === 32) !== ip.is4 || !cidrContains(network, ip)) return false;
-  if (network.network.every((byte, i) => byte === ip.bytes[i])) return false;
-  if (!ip.is4) return true;
-  // An IPv4 address is the last four of the 16 bytes. In the broadcast address, all host bits are set.
-  const hostBits = 32 - network.prefix;
-  const hostNumber = ip.bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0) % 2 ** hostBits;
-  return hostNumber !== 2 ** hostBits - 1;
+  const isIPv4Network = network.bits === 32;
+  if (isIPv4Network !== ip.is4 || !cidrContains(network, ip)) return false;
+  const isNetworkAddress = network.network.every((byte, i) => byte === ip.bytes[i]);
+  if (isNetworkAddress) return false;
+  return !(ip.is4 && isBroadcastAddress(network, ip));
 }
 
 /** Returns the names of the ServiceCIDRs that can assign an address, once per matching network. */
 export function findServiceCIDRsOf(address: string, serviceCidrs: readonly ServiceCIDR[]): string[] {
   const ip = parseIPSloppy(address);
-  return ip
-    ? serviceCidrs.flatMap((object) =>
-        networksOf(object).flatMap((network) => (isAssignable(network, ip) ? [nameOf(object)] : [])),
-      )
-    : [];
+  if (!ip) return [];
+  return serviceCidrs.flatMap((object) =>
+    networksOf(object).flatMap((network) => (isAssignable(network, ip) ? [nameOf(object)] : [])),
+  );
 }

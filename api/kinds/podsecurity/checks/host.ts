@@ -2,7 +2,7 @@
  * Checks for a pod's access to its node. Sources: pod-security-admission
  * policy/check_host{Namespaces,PathVolumes,Ports,ProbesAndhostLifecycle}.go, check_windowsHostProcess.go.
  */
-import type { Container, LifecycleHandler } from "../../schema/api/core.v1.js";
+import type { Container } from "../../schema/api/core.v1.js";
 import {
   describeContextOwners,
   formatNames,
@@ -44,12 +44,10 @@ export const hostPorts: PodSecurityCheck = ({ containers }) => {
  */
 function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Container): string[] {
   const hosts: string[] = [];
-  const add = (handler: LifecycleHandler | undefined): void => {
+  for (const handler of [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop]) {
     if (handler?.httpGet?.host) hosts.push(handler.httpGet.host);
     if (handler?.tcpSocket?.host) hosts.push(handler.tcpSocket.host);
-  };
-  for (const handler of [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop])
-    add(handler);
+  }
   return hosts;
 }
 
@@ -66,10 +64,9 @@ export const probeHosts: PodSecurityCheck = ({ containers }) => {
 
 export const windowsHostProcess: PodSecurityCheck = ({ securityContexts }) => {
   const violating = securityContexts.filter(({ context }) => context.windowsOptions?.hostProcess);
-  return violating.length > 0
-    ? {
-        reason: "hostProcess",
-        detail: `${describeContextOwners(violating)} must not set securityContext.windowsOptions.hostProcess=true`,
-      }
-    : undefined;
+  if (violating.length === 0) return undefined;
+  return {
+    reason: "hostProcess",
+    detail: `${describeContextOwners(violating)} must not set securityContext.windowsOptions.hostProcess=true`,
+  };
 };

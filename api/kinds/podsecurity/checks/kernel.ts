@@ -2,34 +2,34 @@
 import { formatNames, namesOf, type PodSecurityCheck, quoted, sortedUnique } from "../pod.js";
 
 /** Sysctls that affect only the pod, by the first minor version that allows them. */
-const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]])[] = [
-  [
-    0,
-    [
+const SAFE_SYSCTLS: readonly { readonly since: number; readonly names: readonly string[] }[] = [
+  {
+    since: 0,
+    names: [
       "kernel.shm_rmid_forced",
       "net.ipv4.ip_local_port_range",
       "net.ipv4.tcp_syncookies",
       "net.ipv4.ping_group_range",
       "net.ipv4.ip_unprivileged_port_start",
     ],
-  ],
-  [27, ["net.ipv4.ip_local_reserved_ports"]],
-  [
-    29,
-    [
+  },
+  { since: 27, names: ["net.ipv4.ip_local_reserved_ports"] },
+  {
+    since: 29,
+    names: [
       "net.ipv4.tcp_keepalive_time",
       "net.ipv4.tcp_fin_timeout",
       "net.ipv4.tcp_keepalive_intvl",
       "net.ipv4.tcp_keepalive_probes",
     ],
-  ],
-  [32, ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"]],
-  [37, ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"]],
+  },
+  { since: 32, names: ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"] },
+  { since: 37, names: ["net.ipv4.tcp_slow_start_after_idle", "net.ipv4.tcp_notsent_lowat"] },
 ];
 
 /** Returns the sysctl check for a Kubernetes minor version. */
 export function sysctls(version: number): PodSecurityCheck {
-  const allowed = SAFE_SYSCTLS.flatMap(([since, names]) => (since <= version ? names : []));
+  const allowed = SAFE_SYSCTLS.flatMap(({ since, names }) => (since <= version ? names : []));
   return ({ spec }) => {
     const violating = (spec.securityContext?.sysctls ?? [])
       .map(({ name }) => name ?? "")

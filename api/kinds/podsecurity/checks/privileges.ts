@@ -7,12 +7,11 @@ import { formatNames, namesOf, type PodSecurityCheck, quoted, sortedUnique } fro
 
 export const privileged: PodSecurityCheck = ({ containers }) => {
   const violating = containers.filter(({ securityContext }) => securityContext?.privileged);
-  return violating.length > 0
-    ? {
-        reason: "privileged",
-        detail: `${formatNames("container", namesOf(violating))} must not set securityContext.privileged=true`,
-      }
-    : undefined;
+  if (violating.length === 0) return undefined;
+  return {
+    reason: "privileged",
+    detail: `${formatNames("container", namesOf(violating))} must not set securityContext.privileged=true`,
+  };
 };
 
 export const privilegeEscalation: PodSecurityCheck = ({ containers }) => {
@@ -61,11 +60,12 @@ export const unrestrictedCapabilities: PodSecurityCheck = ({ containers }) => {
   const notDroppingAll = containers.filter(
     ({ securityContext }) => !securityContext?.capabilities?.drop?.includes("ALL"),
   );
-  const details = [
-    notDroppingAll.length > 0
-      ? `${formatNames("container", namesOf(notDroppingAll))} must set securityContext.capabilities.drop=["ALL"]`
-      : [],
-    describeForbiddenCapabilities(containers, ["NET_BIND_SERVICE"]) ?? [],
-  ].flat();
+  const details: string[] = [];
+  if (notDroppingAll.length > 0)
+    details.push(
+      `${formatNames("container", namesOf(notDroppingAll))} must set securityContext.capabilities.drop=["ALL"]`,
+    );
+  const forbiddenAdditions = describeForbiddenCapabilities(containers, ["NET_BIND_SERVICE"]);
+  if (forbiddenAdditions) details.push(forbiddenAdditions);
   return details.length > 0 ? { reason: "unrestricted capabilities", detail: details.join("; ") } : undefined;
 };

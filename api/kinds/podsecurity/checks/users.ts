@@ -8,14 +8,15 @@ export const runAsNonRoot: PodSecurityCheck = ({ containers, securityContexts, s
   const violating = securityContexts.filter(({ context }) => context.runAsNonRoot === false);
   if (violating.length > 0)
     return { reason, detail: `${describeContextOwners(violating)} must not set securityContext.runAsNonRoot=false` };
+
+  // Containers inherit the pod's setting. Without it, each container needs its own.
   if (spec.securityContext?.runAsNonRoot) return undefined;
   const unset = containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
-  return unset.length > 0
-    ? {
-        reason,
-        detail: `pod or ${formatNames("container", namesOf(unset))} must set securityContext.runAsNonRoot=true`,
-      }
-    : undefined;
+  if (unset.length === 0) return undefined;
+  return {
+    reason,
+    detail: `pod or ${formatNames("container", namesOf(unset))} must set securityContext.runAsNonRoot=true`,
+  };
 };
 
 export const runAsRoot: PodSecurityCheck = ({ securityContexts }) => {

@@ -24,12 +24,10 @@ export const restrictedVolumes: PodSecurityCheck = ({ spec }) => {
   const violating = (spec.volumes ?? []).filter((volume) => !ALLOWED.some((source) => volume[source]));
   if (violating.length === 0) return undefined;
   const types = sortedUnique(violating.map(typeOf));
-  const subjects = `${formatNames(
-    "volume",
-    violating.map(({ name }) => name),
-  )} ${violating.length === 1 ? "uses" : "use"}`;
+  const names = violating.map(({ name }) => name);
+  const verb = names.length === 1 ? "uses" : "use";
   return {
     reason: "restricted volume types",
-    detail: `${subjects} ${plural("restricted volume type", types)} ${quoted(types)}`,
+    detail: `${formatNames("volume", names)} ${verb} ${plural("restricted volume type", types)} ${quoted(types)}`,
   };
 };

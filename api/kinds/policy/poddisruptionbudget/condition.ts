@@ -25,12 +25,12 @@ export function withDisruptionCondition(
   now: string,
 ): Condition[] {
   const list = conditions ?? [];
-  const old = list.find((condition) => condition.type === DISRUPTION_ALLOWED);
+  const old = list.find(({ type }) => type === DISRUPTION_ALLOWED);
   const next: Condition = {
     type: DISRUPTION_ALLOWED,
     ...condition,
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
     lastTransitionTime: old?.status === condition.status ? old.lastTransitionTime : now,
   };
-  return old ? list.map((condition) => (condition === old ? next : condition)) : [...list, next];
+  return old ? list.map((existing) => (existing === old ? next : existing)) : [...list, next];
 }

@@ -9,6 +9,7 @@ import type { AggregationRule, ClusterRole } from "../../schema/api/rbac.v1.js";
 import { validateLabelSelector } from "../../validation/metadata.js";
 import { RBAC_KIND, validateAsUpdate, validateRules } from "../common.js";
 
+const NAMESPACED = false;
 const PATH = "aggregationRule.clusterRoleSelectors";
 
 function validateAggregation(
@@ -38,7 +39,7 @@ function isUsable(selector: LabelSelector): boolean {
 }
 
 const validate = (object: ClusterRole, allowInvalid = false): FieldError[] => [
-  ...validateRules(object.rules, false),
+  ...validateRules(object.rules, NAMESPACED),
   ...validateAggregation(object.aggregationRule, allowInvalid),
 ];
 
@@ -51,9 +52,11 @@ const hasInvalidSelector = (old: ClusterRole): boolean =>
 export const clusterRole: Kind<ClusterRole> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "ClusterRole"),
   ...RBAC_KIND,
-  namespaced: false,
+  namespaced: NAMESPACED,
   validate: (object) => validate(object),
-  validateUpdate: (object, old) =>
-    validateAsUpdate(false, (object) => validate(object, hasInvalidSelector(old)))(object, old),
+  validateUpdate(object, old) {
+    const validateRole = (role: ClusterRole): FieldError[] => validate(role, hasInvalidSelector(old));
+    return validateAsUpdate(NAMESPACED, validateRole)(object, old);
+  },
   printer: DEFAULT_PRINTER,
 };

@@ -9,15 +9,18 @@ import type { ClusterRoleBinding } from "../../schema/api/rbac.v1.js";
 import { bindingPrinter, defaultBinding, validateBinding, validateRoleRefUnchanged } from "../bindings.js";
 import { RBAC_KIND, validateAsUpdate } from "../common.js";
 
-const validate = (object: ClusterRoleBinding): FieldError[] => validateBinding(object, false, ["ClusterRole"]);
+const NAMESPACED = false;
+const ROLE_REF_KINDS = ["ClusterRole"];
+
+const validate = (object: ClusterRoleBinding): FieldError[] => validateBinding(object, NAMESPACED, ROLE_REF_KINDS);
 
 export const clusterRoleBinding: Kind<ClusterRoleBinding> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "ClusterRoleBinding"),
   ...RBAC_KIND,
-  namespaced: false,
+  namespaced: NAMESPACED,
   defaults: defaultBinding,
   validate,
-  validateUpdate: validateAsUpdate(false, validate, validateRoleRefUnchanged),
+  validateUpdate: validateAsUpdate(NAMESPACED, validate, validateRoleRefUnchanged),
   printer: bindingPrinter(
     "clusterRoleBinding",
     "RoleRef can only reference a ClusterRole in the global namespace. If the RoleRef cannot be resolved, the Authorizer must return an error.",

@@ -38,16 +38,18 @@ function withMissingKeys(existing: OptionalStringMap = {}, expected: OptionalStr
   return Object.keys(expected).every((key) => Object.hasOwn(existing, key)) ? undefined : { ...expected, ...existing };
 }
 
+const missingEntries = <T>(existing: readonly T[], expected: readonly T[]): T[] =>
+  expected.filter((wanted) => !existing.some((entry) => semanticEqual(entry, wanted)));
+
 function planRoleChanges(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
   const result: Partial<RbacObject> = {};
   const rules: readonly PolicyRule[] = existing.rules ?? [];
   const lacking = findUncoveredRules(rules, expected.rules ?? []);
   if (lacking.length) result.rules = [...rules, ...lacking];
+
   const selectors: readonly object[] = existing.aggregationRule?.clusterRoleSelectors ?? [];
   const wanted: readonly object[] = expected.aggregationRule?.clusterRoleSelectors ?? [];
-  const missingSelectors = wanted.filter(
-    (expectedEntry) => !selectors.some((selector) => semanticEqual(selector, expectedEntry)),
-  );
+  const missingSelectors = missingEntries(selectors, wanted);
   if (missingSelectors.length) result.aggregationRule = { clusterRoleSelectors: [...selectors, ...missingSelectors] };
   else if (!expected.aggregationRule && existing.aggregationRule) result.aggregationRule = undefined;
   return Object.keys(result).length ? result : undefined;
@@ -55,8 +57,6 @@ function planRoleChanges(existing: RbacObject, expected: RbacObject): Partial<Rb
 
 function planBindingChanges(existing: RbacObject, expected: RbacObject): Partial<RbacObject> | undefined {
   const subjects: readonly Subject[] = existing.subjects ?? [];
-  const lacking = (expected.subjects ?? []).filter(
-    (expectedEntry) => !subjects.some((subject) => semanticEqual(subject, expectedEntry)),
-  );
+  const lacking = missingEntries(subjects, expected.subjects ?? []);
   return lacking.length ? { subjects: [...subjects, ...lacking] } : undefined;
 }

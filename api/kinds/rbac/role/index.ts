@@ -6,13 +6,15 @@ import { DEFAULT_PRINTER } from "../../printing.js";
 import type { Role } from "../../schema/api/rbac.v1.js";
 import { RBAC_KIND, validateAsUpdate, validateRules } from "../common.js";
 
-const validate = (object: Role): FieldError[] => validateRules(object.rules, true);
+const NAMESPACED = true;
+
+const validate = (object: Role): FieldError[] => validateRules(object.rules, NAMESPACED);
 
 export const role: Kind<Role> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "Role"),
   ...RBAC_KIND,
-  namespaced: true,
+  namespaced: NAMESPACED,
   validate,
-  validateUpdate: validateAsUpdate(true, validate),
+  validateUpdate: validateAsUpdate(NAMESPACED, validate),
   printer: DEFAULT_PRINTER,
 };

@@ -6,15 +6,18 @@ import type { RoleBinding } from "../../schema/api/rbac.v1.js";
 import { bindingPrinter, defaultBinding, validateBinding, validateRoleRefUnchanged } from "../bindings.js";
 import { RBAC_KIND, validateAsUpdate } from "../common.js";
 
-const validate = (object: RoleBinding): FieldError[] => validateBinding(object, true, ["Role", "ClusterRole"]);
+const NAMESPACED = true;
+const ROLE_REF_KINDS = ["Role", "ClusterRole"];
+
+const validate = (object: RoleBinding): FieldError[] => validateBinding(object, NAMESPACED, ROLE_REF_KINDS);
 
 export const roleBinding: Kind<RoleBinding> = {
   ...builtInKind("rbac.authorization.k8s.io/v1", "RoleBinding"),
   ...RBAC_KIND,
-  namespaced: true,
+  namespaced: NAMESPACED,
   defaults: defaultBinding,
   validate,
-  validateUpdate: validateAsUpdate(true, validate, validateRoleRefUnchanged),
+  validateUpdate: validateAsUpdate(NAMESPACED, validate, validateRoleRefUnchanged),
   printer: bindingPrinter(
     "roleBinding",
     "RoleRef can reference a Role in the current namespace or a ClusterRole in the global namespace. If the RoleRef cannot be resolved, the Authorizer must return an error.",

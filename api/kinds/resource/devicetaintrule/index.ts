@@ -26,6 +26,15 @@ function validateSpec(rule: DeviceTaintRule): FieldError[] {
   ];
 }
 
+function validateStatusUpdate(rule: DeviceTaintRule, old: DeviceTaintRule): FieldError[] {
+  const { conditions = [] } = rule.status ?? {};
+  return [
+    ...validateKubeObjectMetaUpdate(rule.metadata, old.metadata),
+    ...validateConditions(conditions, "status.conditions"),
+    ...(conditions.length > MAX_CONDITIONS ? [tooMany("status.conditions", conditions.length, MAX_CONDITIONS)] : []),
+  ];
+}
+
 export const deviceTaintRule: Kind<DeviceTaintRule> = {
   ...builtInKind("resource.k8s.io/v1", "DeviceTaintRule"),
   namespaced: false,
@@ -43,26 +52,16 @@ export const deviceTaintRule: Kind<DeviceTaintRule> = {
     keepStatus(rule, old);
     const taint = taintOf(rule);
     const oldTaint = taintOf(old);
-    // If the effect changes, reset `timeAdded`, from which tolerationSeconds are counted. Keep it if the client set a
-    // new time itself.
-    if (!taint.timeAdded || (taint.effect !== oldTaint.effect && taint.timeAdded === oldTaint.timeAdded))
-      taint.timeAdded = formatTime(now);
+    // tolerationSeconds are counted from `timeAdded`, so a new effect needs a new time, unless the client has set one.
+    const isTimeStale = taint.effect !== oldTaint.effect && taint.timeAdded === oldTaint.timeAdded;
+    if (!taint.timeAdded || isTimeStale) taint.timeAdded = formatTime(now);
   },
   validate: validateSpec,
   validateUpdate: (rule, old) => [...validateKubeObjectMetaUpdate(rule.metadata, old.metadata), ...validateSpec(rule)],
   status: statusView<DeviceTaintRule>({
     ...FIXED_METADATA,
     tableless: true,
-    validateUpdate(rule, old) {
-      const { conditions = [] } = rule.status ?? {};
-      return [
-        ...validateKubeObjectMetaUpdate(rule.metadata, old.metadata),
-        ...validateConditions(conditions, "status.conditions"),
-        ...(conditions.length > MAX_CONDITIONS
-          ? [tooMany("status.conditions", conditions.length, MAX_CONDITIONS)]
-          : []),
-      ];
-    },
+    validateUpdate: validateStatusUpdate,
   }),
   printer: objectPrinter(
     [

@@ -18,8 +18,12 @@ const SPEC = "ResourceClaimSpec";
 function state(object: ResourceClaim): string {
   const deleted = Boolean(object.metadata.deletionTimestamp);
   const words = deleted ? ["deleted"] : [];
-  if (object.status?.allocation) words.push("allocated", ...(object.status.reservedFor?.length ? ["reserved"] : []));
-  else if (!deleted) words.push("pending");
+  if (object.status?.allocation) {
+    words.push("allocated");
+    if (object.status.reservedFor?.length) words.push("reserved");
+  } else if (!deleted) {
+    words.push("pending");
+  }
   return words.join(",");
 }
 

@@ -32,8 +32,9 @@ const devicesOf = (object: ResourceSlice): Device[] => object.spec?.devices ?? [
 
 /** Defaults each taint's `timeAdded`. This is separate from `defaults`, which has no clock. */
 function setTaintTimes(object: ResourceSlice, ctx: PrepareContext): void {
-  for (const device of devicesOf(object))
+  for (const device of devicesOf(object)) {
     for (const taint of device.taints ?? []) taint.timeAdded ??= formatTime(ctx.now);
+  }
 }
 
 const SELECTABLE: Kind<ResourceSlice>["selectable"] = {

@@ -29,38 +29,46 @@ function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] 
   });
 }
 
+const requireSet = (value: unknown, field: string): FieldError[] =>
+  value === undefined || value === null ? [required(field)] : [];
+
+function validateFSGroupPolicy(policy: string | null | undefined): FieldError[] {
+  if (policy === undefined || policy === null || FS_GROUP_POLICIES.includes(policy)) return [];
+  return [notSupported("spec.fsGroupPolicy", policy, FS_GROUP_POLICIES)];
+}
+
+function validateUpdatePeriod(spec: Partial<CSIDriverSpec>): FieldError[] {
+  const period = spec.nodeAllocatableUpdatePeriodSeconds ?? undefined;
+  if (period === undefined || period >= MIN_UPDATE_PERIOD) return [];
+  return [invalid("spec.nodeAllocatableUpdatePeriodSeconds", period, "must be greater than or equal to 10 seconds")];
+}
+
+function validateTokenInSecrets(spec: Partial<CSIDriverSpec>): FieldError[] {
+  const inSecrets = spec.serviceAccountTokenInSecrets ?? undefined;
+  if (inSecrets === undefined || spec.tokenRequests?.length) return [];
+  return [
+    invalid(
+      "spec.serviceAccountTokenInSecrets",
+      inSecrets,
+      "serviceAccountTokenInSecrets is set but no tokenRequests are specified",
+    ),
+  ];
+}
+
 export function validateCSIDriver(object: CSIDriver): FieldError[] {
   const spec: Partial<CSIDriverSpec> = object.spec ?? {};
-  const requireSet = (value: unknown, field: string): FieldError[] =>
-    (value ?? null) === null ? [required(field)] : [];
-  const policy = spec.fsGroupPolicy ?? undefined;
-  const requests = spec.tokenRequests ?? [];
-  const period = spec.nodeAllocatableUpdatePeriodSeconds ?? undefined;
-  const inSecrets = spec.serviceAccountTokenInSecrets ?? undefined;
   return [
     ...requireSet(spec.attachRequired, ATTACH),
     ...requireSet(spec.podInfoOnMount, "spec.podInfoOnMount"),
     ...requireSet(spec.storageCapacity, "spec.storageCapacity"),
-    ...(policy === undefined || FS_GROUP_POLICIES.includes(policy)
-      ? []
-      : [notSupported("spec.fsGroupPolicy", policy, FS_GROUP_POLICIES)]),
-    ...validateTokenRequests(requests),
+    ...validateFSGroupPolicy(spec.fsGroupPolicy),
+    ...validateTokenRequests(spec.tokenRequests ?? []),
     ...(spec.volumeLifecycleModes ?? []).flatMap((mode) =>
       MODES.includes(mode) ? [] : [notSupported("spec.volumeLifecycleModes", mode, MODES)],
     ),
     ...requireSet(spec.seLinuxMount, "spec.seLinuxMount"),
-    ...(period !== undefined && period < MIN_UPDATE_PERIOD
-      ? [invalid("spec.nodeAllocatableUpdatePeriodSeconds", period, "must be greater than or equal to 10 seconds")]
-      : []),
-    ...(inSecrets !== undefined && requests.length === 0
-      ? [
-          invalid(
-            "spec.serviceAccountTokenInSecrets",
-            inSecrets,
-            "serviceAccountTokenInSecrets is set but no tokenRequests are specified",
-          ),
-        ]
-      : []),
+    ...validateUpdatePeriod(spec),
+    ...validateTokenInSecrets(spec),
   ];
 }
 

@@ -11,9 +11,8 @@ export const isDefaultClass = ({ metadata: { annotations } }: ApiObject): boolea
 /** Returns the most recently created class; the first by name if there is a tie. */
 export function newestClass<T extends ApiObject>(classes: readonly T[]): T | undefined {
   const created = ({ metadata }: T): number => Date.parse(metadata.creationTimestamp ?? "") || 0;
-  return classes.toSorted(
-    (a, b) => created(b) - created(a) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
-  )[0];
+  const byName = (a: T, b: T): number => ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
+  return classes.toSorted((a, b) => created(b) - created(a) || byName(a, b))[0];
 }
 
 /** Source: pkg/volume/util GetDefaultClass. */

@@ -21,14 +21,18 @@ const validate = (object: VolumeAttributesClass): FieldError[] => [
     : []),
 ];
 
+function validateImmutableFields(object: VolumeAttributesClass, old: VolumeAttributesClass): FieldError[] {
+  const errors: FieldError[] = [];
+  if ((object.driverName ?? "") !== (old.driverName ?? ""))
+    errors.push(forbidden("driverName", "updates to driverName are forbidden."));
+  if (!semanticEqual(parametersOf(object), parametersOf(old)))
+    errors.push(forbidden("parameters", "updates to parameters are forbidden."));
+  return errors;
+}
+
 const validateUpdate = (object: VolumeAttributesClass, old: VolumeAttributesClass): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-  ...((object.driverName ?? "") === (old.driverName ?? "")
-    ? []
-    : [forbidden("driverName", "updates to driverName are forbidden.")]),
-  ...(semanticEqual(parametersOf(object), parametersOf(old))
-    ? []
-    : [forbidden("parameters", "updates to parameters are forbidden.")]),
+  ...validateImmutableFields(object, old),
   ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
   ...validate(object),
 ];

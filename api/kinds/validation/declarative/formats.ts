@@ -11,6 +11,11 @@ import {
 
 export type StringFormat = (value: string, path: string) => FieldError[];
 
+const MAX_POOL_NAME_BYTES = 253;
+const MAX_IDENTIFIER_BYTES = 32;
+const MAX_DOMAIN_BYTES = 63;
+
+/** Turns a function that returns error messages into a format. `prefix` is put before each message. */
 const fromRule =
   (rule: (value: string) => string[], prefix = ""): StringFormat =>
   (value, path) =>
@@ -29,7 +34,7 @@ export const uuid = fromRule((value) =>
 );
 
 export const poolName: StringFormat = (value, path) => [
-  ...validateMaxBytes(value, 253, path),
+  ...validateMaxBytes(value, MAX_POOL_NAME_BYTES, path),
   ...value
     .split("/")
     .flatMap((segment, i) =>
@@ -47,10 +52,11 @@ export const extendedResourceName = fromRule((value) => [
 ]);
 
 const identifier: StringFormat = (value, path) => [
-  ...validateMaxBytes(value, 32, path),
+  ...validateMaxBytes(value, MAX_IDENTIFIER_BYTES, path),
   ...fromRule(isCIdentifier)(value, path),
 ];
 
+/** Validates `domain/identifier`. This format reports no errors for a value with more than one slash. */
 export const fullyQualifiedName: StringFormat = (value, path) => {
   const [prefix, name, ...rest] = value.split("/");
   if (rest.length > 0) return [];
@@ -60,7 +66,7 @@ export const fullyQualifiedName: StringFormat = (value, path) => {
       invalid(path, value, "a fully qualified name must be a domain and a name separated by a slash"),
     ];
   return [
-    ...validateMaxBytes(prefix, 63, path),
+    ...validateMaxBytes(prefix, MAX_DOMAIN_BYTES, path),
     ...(prefix ? fromRule(isLongName, "prefix: ")(prefix, path) : [invalid(path, "", "prefix must not be empty")]),
     ...(name ? identifier(name, path) : [invalid(path, "", "name must not be empty")]),
   ];

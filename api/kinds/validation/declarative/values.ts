@@ -49,16 +49,24 @@ const ZERO_VALUES: Readonly<Record<string, unknown>> = { string: "", bool: false
  * zero value unless they are `omitempty`.
  */
 export function toEncoded({ type, pointer }: TypedField, value: unknown): unknown {
-  if ((value === undefined || value === null) && (pointer || "of" in type)) return null;
-  if (type.k === "list") return asList(value).map((item) => toEncoded({ type: type.of }, item));
-  const struct = asStruct(value);
-  if (type.k === "map")
-    return sortedMap(
-      Object.fromEntries(Object.entries(struct).map(([key, item]) => [key, toEncoded({ type: type.of }, item)])),
-    );
-  if (type.k !== "struct") return value ?? ZERO_VALUES[type.name] ?? null;
-  const fields = mustStruct(type.name).fields.filter(
-    (field) => !(field.omitempty && isUnset(field, struct[field.name])),
-  );
-  return Object.fromEntries(fields.map((field) => [field.name, toEncoded(field, struct[field.name])]));
+  const canBeNil = pointer || type.k === "list" || type.k === "map";
+  if (canBeNil && (value === undefined || value === null)) return null;
+
+  switch (type.k) {
+    case "list":
+      return asList(value).map((item) => toEncoded({ type: type.of }, item));
+    case "map": {
+      const entries = Object.entries(asStruct(value)).map(([key, item]) => [key, toEncoded({ type: type.of }, item)]);
+      return sortedMap(Object.fromEntries(entries));
+    }
+    case "struct": {
+      const struct = asStruct(value);
+      const fields = mustStruct(type.name).fields.filter(
+        (field) => !(field.omitempty && isUnset(field, struct[field.name])),
+      );
+      return Object.fromEntries(fields.map((field) => [field.name, toEncoded(field, struct[field.name])]));
+    }
+    default:
+      return value ?? ZERO_VALUES[type.name] ?? null;
+  }
 }
