@@ -12,15 +12,15 @@ export const serviceInformer = (informers: Informers): Informer<StoredService> =
 export const sliceInformer = (informers: Informers): Informer<EndpointSlice> => informers.informer(ENDPOINT_SLICES);
 
 /** kube-proxy ignores Services with this label. Source: cmd/kube-proxy/app/server.go Run. */
-const PROXY_NAME = "service.kubernetes.io/service-proxy-name";
+const PROXY_NAME_LABEL = "service.kubernetes.io/service-proxy-name";
 /** kube-proxy ignores EndpointSlices with this label. */
-const HEADLESS = "service.kubernetes.io/headless";
+const HEADLESS_LABEL = "service.kubernetes.io/headless";
 
-const isLabelled = ({ metadata: { labels = {} } }: Pick<ApiObject, "metadata">, label: string): boolean =>
+const hasLabel = ({ metadata: { labels = {} } }: Pick<ApiObject, "metadata">, label: string): boolean =>
   Object.hasOwn(labels, label);
 
 /** Whether kube-proxy handles the Service. */
-export const isProxied = (service: Pick<ApiObject, "metadata">): boolean => !isLabelled(service, PROXY_NAME);
+export const isProxied = (service: Pick<ApiObject, "metadata">): boolean => !hasLabel(service, PROXY_NAME_LABEL);
 
 /** The service of a slice, as `namespace/name`. */
 export const serviceKey = ({ metadata }: EndpointSlice): string =>
@@ -31,6 +31,6 @@ const BY_SERVICE = "proxy/service";
 /** Returns a function that finds the slices which kube-proxy uses for a service. */
 export function slicesByService(informers: Informers): (service: StoredService) => readonly EndpointSlice[] {
   const slices = sliceInformer(informers);
-  slices.addIndex(BY_SERVICE, (slice) => (isLabelled(slice, HEADLESS) ? [] : [serviceKey(slice)]));
+  slices.addIndex(BY_SERVICE, (slice) => (hasLabel(slice, HEADLESS_LABEL) ? [] : [serviceKey(slice)]));
   return ({ metadata }) => slices.byIndex(BY_SERVICE, `${metadata.namespace}/${metadata.name}`);
 }

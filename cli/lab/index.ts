@@ -80,7 +80,7 @@ const testCommand = (): Command =>
 
 export function labCommand(): Command {
   const command = new Command("lab").description("learn Kubernetes offline, with self-checking exercises");
-  const all = [
+  const subcommands = [
     listCommand(),
     startCommand(),
     sessionCommand("check", "check the current step, and show what is missing"),
@@ -96,6 +96,6 @@ export function labCommand(): Command {
     newLabCommand(),
     testCommand(),
   ];
-  for (const subcommand of all) command.addCommand(subcommand);
+  for (const subcommand of subcommands) command.addCommand(subcommand);
   return command.addHelpText("after", EXAMPLES);
 }

@@ -56,25 +56,25 @@ async function readLogText(log: LogStream): Promise<string> {
   return text + decoder.decode();
 }
 
-async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
-  const log = await guardCall(plane, open);
+async function* readLogLines(cluster: Stoppable, open: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
+  const log = await guardCall(cluster, open);
   // `childForks` closes when the cluster begins to stop.
-  const unsubscribe = plane.childForks.onClose(() => log.end());
+  const unsubscribe = cluster.childForks.onClose(() => log.end());
   const decoder = new TextDecoder();
   let partialLine = "";
   try {
-    assertRunning(plane);
+    assertRunning(cluster);
     for await (const chunk of log) {
       const lines = (partialLine + decoder.decode(chunk, { stream: true })).split("\n");
       partialLine = lines.pop() ?? "";
       yield* lines;
     }
     // Throw if the log ended because the cluster stopped. A normal end would suggest that the container has exited.
-    assertRunning(plane);
+    assertRunning(cluster);
     if (partialLine) yield partialLine;
   } catch (error) {
     // If the cluster is stopping, report that instead of the error that the shutdown caused.
-    assertRunning(plane);
+    assertRunning(cluster);
     throw error;
   } finally {
     unsubscribe();

@@ -21,12 +21,12 @@ export function assertRunning({ childForks }: Stoppable): void {
  * Runs a call, and rejects with "this cluster has stopped" if a shutdown prevents it. A call that is in progress when
  * the shutdown begins has `graceMs` to succeed.
  */
-export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
-  assertRunning(plane);
+export async function guardCall<T>(cluster: Stoppable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
+  assertRunning(cluster);
   let timer: NodeJS.Timeout | undefined;
   let unsubscribe = (): void => {};
   const stopped = new Promise<never>((_, reject) => {
-    unsubscribe = plane.childForks.onClose(() => {
+    unsubscribe = cluster.childForks.onClose(() => {
       if (graceMs === 0) reject();
       else timer = setTimeout(reject, graceMs);
     });
@@ -37,7 +37,7 @@ export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, gra
   } catch (error) {
     // If the cluster is stopping, throw "this cluster has stopped" instead of `error`. This also covers `stopped`,
     // which rejects without a value.
-    assertRunning(plane);
+    assertRunning(cluster);
     throw error;
   } finally {
     unsubscribe();
@@ -49,14 +49,14 @@ type AsyncMethod = (...args: never[]) => Promise<unknown>;
 
 /** Wraps each method in `guardCall`. */
 export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
-  plane: Stoppable,
+  cluster: Stoppable,
   methods: T,
   graceMs?: number,
 ): T =>
   Object.fromEntries(
     Object.entries<AsyncMethod>(methods).map(([name, method]) => [
       name,
-      (...args: never[]) => guardCall(plane, () => method(...args), graceMs),
+      (...args: never[]) => guardCall(cluster, () => method(...args), graceMs),
     ]),
   ) as T;
 
@@ -64,5 +64,5 @@ export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
  * Wraps methods to reject as soon as shutdown begins. Otherwise a side effect of the shutdown, such as a killed
  * command's exit code, would look like a normal result.
  */
-export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(plane: Stoppable, methods: T): T =>
-  whileRunning(plane, methods, 0);
+export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(cluster: Stoppable, methods: T): T =>
+  whileRunning(cluster, methods, 0);

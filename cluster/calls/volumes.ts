@@ -28,10 +28,10 @@ export async function explainMissingClass(context: CallContext, target: ObjectTa
   for (const claim of blockingClaims(reasons)) {
     const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;
     if (!spec || spec.storageClassName !== undefined || spec.volumeName) continue;
-    const [first] = classes;
+    const [suggestedClass] = classes;
     return (
       `claim ${claim.name} specifies no StorageClass, and this cluster has no default. Use an environment that has one: startCluster({ environment: "kind" }), or --environment kind` +
-      (first ? `. Or set storageClassName: ${first.metadata.name}` : "")
+      (suggestedClass ? `. Or set storageClassName: ${suggestedClass.metadata.name}` : "")
     );
   }
   return undefined;

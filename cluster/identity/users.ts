@@ -42,8 +42,8 @@ export function validateUserOptions(options: UserOptions): UserOptions {
 }
 
 const YEAR_SECONDS = 365 * 24 * 3600;
-const COMMON_NAME = "2.5.4.3";
-const ORGANIZATION = "2.5.4.10";
+const COMMON_NAME_OID = "2.5.4.3";
+const ORGANIZATION_OID = "2.5.4.10";
 
 /**
  * Creates a key and a certificate. `now` is in milliseconds since the epoch. Source of the usages:
@@ -56,8 +56,8 @@ export function issueClientCertificate(
 ): UserCredential {
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const subjectAttributes = new Map([
-    [COMMON_NAME, [name]],
-    [ORGANIZATION, [...new Set(groups)]],
+    [COMMON_NAME_OID, [name]],
+    [ORGANIZATION_OID, [...new Set(groups)]],
   ]);
   const cert = issueCertificate(
     ca,
@@ -67,7 +67,7 @@ export function issueClientCertificate(
   const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
   return {
     name,
-    groups: subjectAttributes.get(ORGANIZATION) ?? [],
+    groups: subjectAttributes.get(ORGANIZATION_OID) ?? [],
     expires: new Date(new X509Certificate(cert).validTo).toISOString(),
     cert,
     key,

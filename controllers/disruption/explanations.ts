@@ -8,14 +8,14 @@ export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): 
   const about: NamedObject = { kind: "PodDisruptionBudget", namespace: metadata.namespace, name: metadata.name ?? "" };
   const state = say`allows no evictions`;
 
-  const failed = status.conditions?.find((condition) => condition.reason === "SyncFailed");
-  if (failed)
+  const syncFailure = status.conditions?.find((condition) => condition.reason === "SyncFailed");
+  if (syncFailure)
     return [
       {
         about,
         state,
-        because: verbatim(failed.message),
-        rule: failed.reason,
+        because: verbatim(syncFailure.message),
+        rule: syncFailure.reason,
         unblocks: say`its pods belong to a scalable controller, or it specifies an absolute number of pods`,
       },
     ];

@@ -32,9 +32,9 @@ export const horizontalPodAutoscalerController = (
     });
 
     const queue = createWorkQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
-    const enqueue = (hpa: Autoscaler, isUrgent: boolean): void =>
-      isUrgent ? queue.add(keyOf(hpa)) : queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
-    const unsubscribe = autoscalers.handle({
+    const enqueue = (hpa: Autoscaler, shouldSyncNow: boolean): void =>
+      shouldSyncNow ? queue.add(keyOf(hpa)) : queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
+    const unsubscribeAutoscalers = autoscalers.handle({
       add: (hpa) => enqueue(hpa, features.HPASyncOnCreate),
       update: (hpa, old) => enqueue(hpa, features.HPAGeneration && hpa.metadata.generation !== old.metadata.generation),
       delete: (hpa) => forget(keyOf(hpa)),
@@ -54,6 +54,6 @@ export const horizontalPodAutoscalerController = (
       "horizontal-pod-autoscaler",
       explainKind("HorizontalPodAutoscaler", autoscalers, explainAutoscaler),
     );
-    return stoppable(stopExplaining, unsubscribe, unsubscribePods, unsubscribeServices, queue.stop);
+    return stoppable(stopExplaining, unsubscribeAutoscalers, unsubscribePods, unsubscribeServices, queue.stop);
   },
 });

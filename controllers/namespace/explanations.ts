@@ -7,7 +7,7 @@ const nameOf = ({ kind, name }: NamedObject): string => `${kind.toLowerCase()} $
 /** Explains why a deleted namespace still exists, given its remaining objects and any errors from deleting them. */
 export function explainTerminatingNamespace(
   namespace: string,
-  left: readonly NamedObject[],
+  remainingObjects: readonly NamedObject[],
   errors: readonly string[],
 ): DecisionStatement[] {
   const about: NamedObject = { kind: "Namespace", name: namespace };
@@ -20,11 +20,11 @@ export function explainTerminatingNamespace(
         unblocks: say`they can be deleted; it is retried with backoff`,
       },
     ];
-  if (left.length === 0) return [];
+  if (remainingObjects.length === 0) return [];
   return [
     explainBlockedDeletion(
       about,
-      left,
+      remainingObjects,
       nameOf,
       [say`is still in it`, say`are still in it`],
       say`a namespace's contents are deleted first`,

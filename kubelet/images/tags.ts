@@ -21,7 +21,7 @@ function matchesVersion(pattern: string, numbers: readonly string[], needsFullVe
 }
 
 const includesWord = (list: string, word: string): boolean => list.split(" ").includes(word);
-const withoutNumber = (word: string): string => word.replace(/[\d.]+$/, "");
+const withoutTrailingVersion = (word: string): string => word.replace(/[\d.]+$/, "");
 
 /**
  * Whether an image has a tag. A tag is a name (`stable`) or a version (`v1.2rc1`), followed by optional suffixes
@@ -36,12 +36,12 @@ export function hasTag(
 
   const [nameOrVersion = "", ...tagSuffixes] = tag.split("-");
   // Suffixes are compared without their trailing version. A suffix that is only a number is listed as "0".
-  if (!tagSuffixes.every((word) => includesWord(suffixes, withoutNumber(word) || "0"))) return false;
+  if (!tagSuffixes.every((word) => includesWord(suffixes, withoutTrailingVersion(word) || "0"))) return false;
 
   // Splits `v1.2rc1` into `v`, `1.2` and `rc1`.
   const [, prefix = "", version = "", versionSuffix = ""] = /^(v?)(\d+(?:\.\d+)*)(.*)$/.exec(nameOrVersion) ?? [];
   const isNamedTag = version === "" || includesWord(namedTags, nameOrVersion);
-  if (isNamedTag) return includesWord(`latest ${namedTags}`, withoutNumber(nameOrVersion));
+  if (isNamedTag) return includesWord(`latest ${namedTags}`, withoutTrailingVersion(nameOrVersion));
 
   // In `versionSuffixes`, `#` stands for any number, so `rc#` matches `rc1`.
   if (versionSuffix !== "" && !includesWord(versionSuffixes, versionSuffix.replace(/\d+/, "#"))) return false;

@@ -26,7 +26,7 @@ export const segmentPath = (folder: string, segment: number): string => path.joi
 export class Segments {
   private newest = 0;
   private size = 0;
-  private file: number | undefined;
+  private fileDescriptor: number | undefined;
 
   /** `oldestRead` provides the oldest segment that a client is still reading. */
   constructor(
@@ -36,17 +36,17 @@ export class Segments {
 
   /** Appends buffers to the log. `size` is their total length in bytes. */
   append(parts: readonly Uint8Array[], size: number): void {
-    if (this.file === undefined) this.open();
+    if (this.fileDescriptor === undefined) this.open();
     else if (this.size >= MAX_SEGMENT_BYTES) this.rotate();
-    const bytesWritten = writevSync(this.file as number, parts);
+    const bytesWritten = writevSync(this.fileDescriptor as number, parts);
     // The operating system may perform a partial write.
-    if (bytesWritten < size) writeSync(this.file as number, Buffer.concat(parts), bytesWritten);
+    if (bytesWritten < size) writeSync(this.fileDescriptor as number, Buffer.concat(parts), bytesWritten);
     this.size += size;
   }
 
   close(): void {
-    if (this.file !== undefined) closeSync(this.file);
-    this.file = undefined;
+    if (this.fileDescriptor !== undefined) closeSync(this.fileDescriptor);
+    this.fileDescriptor = undefined;
   }
 
   /** Opens the newest segment for appending. An earlier process may have created it. */
@@ -54,14 +54,14 @@ export class Segments {
     mkdirSync(this.folder, { recursive: true });
     this.newest = listSegments(this.folder).at(-1) ?? 0;
     const name = segmentPath(this.folder, this.newest);
-    this.file = openSync(name, "a", 0o600);
+    this.fileDescriptor = openSync(name, "a", 0o600);
     this.size = statSync(name).size;
   }
 
   private rotate(): void {
     this.close();
     this.newest++;
-    this.file = openSync(segmentPath(this.folder, this.newest), "a", 0o600);
+    this.fileDescriptor = openSync(segmentPath(this.folder, this.newest), "a", 0o600);
     this.size = 0;
     this.prune();
   }

@@ -19,16 +19,16 @@ export function restoreConditions(
   hasMemoryPressure: (node: string) => boolean,
 ): RunningController {
   const nodes = ctx.informers.informer<Node>(NODES);
-  const overwritten = (node: Node) =>
+  const conditionsToRestore = (node: Node) =>
     isStopped(node) ? [] : overwrittenConditions(node, hasMemoryPressure(node.metadata.name ?? ""));
 
   const queue = createWorkQueue(ctx, {
     name: "kubelet-conditions",
     workers: 8,
     reconcile: async (name) => {
-      let restored: ReturnType<typeof overwritten> = [];
+      let restored: ReturnType<typeof conditionsToRestore> = [];
       const restore = (node: Node): Node | undefined => {
-        restored = overwritten(node);
+        restored = conditionsToRestore(node);
         return restored.length > 0 ? withConditions(node, restored, timestamp(ctx.clock.now())) : undefined;
       };
       await clientAs(ctx.client, name)
@@ -37,24 +37,26 @@ export function restoreConditions(
         .catch(ignoreGone);
       for (const { type, reason } of restored) {
         // For example, the condition's reason KubeletHasSufficientMemory becomes NodeHasSufficientMemory.
-        const state = type === "Ready" ? "NodeReady" : reason.replace("Kubelet", "Node");
-        ctx.recorder("kubelet", name).event(nodeRef(name), "Normal", state, `Node ${name} status is now: ${state}`);
+        const eventReason = type === "Ready" ? "NodeReady" : reason.replace("Kubelet", "Node");
+        ctx
+          .recorder("kubelet", name)
+          .event(nodeRef(name), "Normal", eventReason, `Node ${name} status is now: ${eventReason}`);
       }
     },
   });
 
-  const check = (node: Node): void => {
-    if (overwritten(node).length > 0) queue.addAfter(node.metadata.name ?? "", STATUS_UPDATE_MS);
+  const scheduleRestore = (node: Node): void => {
+    if (conditionsToRestore(node).length > 0) queue.addAfter(node.metadata.name ?? "", STATUS_UPDATE_MS);
   };
   // Skip nodes that are not ready when first seen, have no conditions, or are marked unreachable. For those, index.ts
   // reports a complete new status.
   const stop = nodes.handle({
     canWait: true,
     add: (node) => {
-      if (isNodeReady(node)) check(node);
+      if (isNodeReady(node)) scheduleRestore(node);
     },
     update: (node) => {
-      if (node.status?.conditions?.length && !isUnreachable(node)) check(node);
+      if (node.status?.conditions?.length && !isUnreachable(node)) scheduleRestore(node);
     },
   });
   return stoppable(stop, queue.stop);

@@ -56,20 +56,20 @@ export function nextStep(
 
   const stageEnd = stage ? stageDueTime(stage, view) : Number.POSITIVE_INFINITY;
   // If both are due at the same time, the stage completes first.
-  const interrupting = earliestInterrupt && earliestInterrupt.at < stageEnd ? earliestInterrupt : undefined;
+  const interruptBeforeStageEnd = earliestInterrupt && earliestInterrupt.at < stageEnd ? earliestInterrupt : undefined;
   return {
-    at: interrupting?.at ?? stageEnd,
+    at: interruptBeforeStageEnd?.at ?? stageEnd,
     isRoutine() {
       if (interrupt && !interrupt.isRoutine) return false;
       return stageEnd === Number.POSITIVE_INFINITY || stage?.isRoutine?.(view) === true;
     },
     apply() {
-      const { events, silent } = interrupting
-        ? interrupting.apply()
+      const { events, silent } = interruptBeforeStageEnd
+        ? interruptBeforeStageEnd.apply()
         : { events: stage?.apply(view) ?? [], silent: stage?.silent };
       // Clearing `waitingFor` restarts the stage's timer. Do not restart it when a probe interrupts a terminating pod,
       // because that would delay the termination.
-      const interruptsTermination = interrupting && pod.metadata.deletionTimestamp;
+      const interruptsTermination = interruptBeforeStageEnd && pod.metadata.deletionTimestamp;
       if (!interruptsTermination) runtime.waitingFor = undefined;
       if (!silent) runtime.dirty = true;
       return events;

@@ -72,16 +72,16 @@ const STARTING: readonly PodStage[] = [
  * matching stage is passed over, returns the one that is due soonest.
  */
 export function findCurrentStage(view: PodView): PodStage | undefined {
-  let next: PodStage | undefined;
-  let soonest = Number.POSITIVE_INFINITY;
+  let soonestStage: PodStage | undefined;
+  let soonestDueAt = Number.POSITIVE_INFINITY;
   for (const stage of view.pod.metadata.deletionTimestamp ? STOPPING : STARTING) {
     if (!stage.match(view)) continue;
     const dueAt = stage.yields ? (stage.notBefore?.(view) ?? 0) : 0;
     if (dueAt <= view.now) return stage;
-    if (dueAt < soonest) {
-      next = stage;
-      soonest = dueAt;
+    if (dueAt < soonestDueAt) {
+      soonestStage = stage;
+      soonestDueAt = dueAt;
     }
   }
-  return next;
+  return soonestStage;
 }

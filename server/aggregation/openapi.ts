@@ -34,14 +34,14 @@ export async function downloadOpenApi(
   const { paths = {} } = v3Index as {
     readonly paths?: Record<string, { readonly serverRelativeURL: string }>;
   };
-  let document: Promise<Record<string, unknown> | undefined> | undefined;
+  let v2Document: Promise<Record<string, unknown> | undefined> | undefined;
   return {
     group,
     version,
     urls: new Map(Object.entries(paths).map(([name, { serverRelativeURL }]) => [name, serverRelativeURL])),
     v2() {
-      document ??= read("/openapi/v2");
-      return document;
+      v2Document ??= read("/openapi/v2");
+      return v2Document;
     },
   };
 }

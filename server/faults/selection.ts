@@ -63,23 +63,23 @@ export function compileRequestSelection(
   kinds: ServedKinds,
 ): RequestMatcher {
   const tests: RequestMatcher[] = [];
-  const add = (wanted: OneOrMore<string> | undefined, part: (request: Selectable) => string): void => {
+  const addFieldTest = (wanted: OneOrMore<string> | undefined, readField: (request: Selectable) => string): void => {
     if (wanted === undefined) return;
     const patterns = [wanted].flat().map(compilePattern);
     tests.push((request) => {
-      const text = part(request);
+      const text = readField(request);
       return patterns.some((matches) => matches(text));
     });
   };
 
-  add(verb, (request) => request.verb);
+  addFieldTest(verb, (request) => request.verb);
   if (resource !== undefined) {
     const wanted = [resource].flat().map((text) => compileResourceMatcher(text, kinds));
     tests.push((request) => wanted.some((matches) => matches(request)));
   }
-  add(subresource, (request) => request.subresource);
-  add(namespace, (request) => request.namespace);
-  add(name, (request) => request.name);
-  add(user, (request) => request.user);
+  addFieldTest(subresource, (request) => request.subresource);
+  addFieldTest(namespace, (request) => request.namespace);
+  addFieldTest(name, (request) => request.name);
+  addFieldTest(user, (request) => request.user);
   return (request) => tests.every((matches) => matches(request));
 }

@@ -11,7 +11,7 @@ export interface AcceptClause {
 const trim = (text: string): string => text.replace(/^ +| +$/g, "");
 
 function parseClause(part: string): AcceptClause | undefined {
-  const [range = "", ...raw] = trim(part).split(";");
+  const [range = "", ...rawParams] = trim(part).split(";");
   const [first = "", subtype = "", ...extraParts] = range.split("/");
   const type = trim(first);
   const hasExtraParts = extraParts.join("/") !== "";
@@ -21,7 +21,7 @@ function parseClause(part: string): AcceptClause | undefined {
 
   const params: Record<string, string> = Object.create(null);
   let q = 1;
-  for (const param of raw) {
+  for (const param of rawParams) {
     const [name = "", value = "", ...rest] = param.split("=");
     if (value === "" || rest.join("=") !== "") continue;
     if (trim(name) === "q") q = Number(value) || 0;
@@ -30,7 +30,7 @@ function parseClause(part: string): AcceptClause | undefined {
   return { type, subtype: subtype === "" ? "*" : trim(subtype), q, params };
 }
 
-const wildcards = (clause: AcceptClause): number => Number(clause.type === "*") + Number(clause.subtype === "*");
+const countWildcards = (clause: AcceptClause): number => Number(clause.type === "*") + Number(clause.subtype === "*");
 
 /**
  * Parses an Accept header, sorted by quality and then specificity. Invalid clauses are ignored. Source:
@@ -38,7 +38,7 @@ const wildcards = (clause: AcceptClause): number => Number(clause.type === "*") 
  */
 export function parseAccept(header: string): AcceptClause[] {
   const clauses = header.split(",").flatMap((part) => parseClause(part) ?? []);
-  return clauses.sort((a, b) => b.q - a.q || wildcards(a) - wildcards(b));
+  return clauses.sort((a, b) => b.q - a.q || countWildcards(a) - countWildcards(b));
 }
 
 /**

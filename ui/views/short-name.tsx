@@ -4,7 +4,7 @@ import { parseSummaryKey } from "../history/summary.js";
 /** Matches dynamically provisioned volume names: `pvc-` followed by the claim's UID. */
 const GENERATED_NAME = /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
-export const isGenerated = (volume: string): boolean => GENERATED_NAME.test(volume);
+export const isGeneratedVolumeName = (volume: string): boolean => GENERATED_NAME.test(volume);
 
 /** Returns the size and class to show instead of a volume's generated name. Returns undefined for other objects. */
 export function volumeFacts(
@@ -12,7 +12,7 @@ export function volumeFacts(
   key: string,
 ): { readonly size: string; readonly storageClass?: string } | undefined {
   const object = snapshot.get(key);
-  return object?.kind === "PersistentVolume" && object.size && isGenerated(object.name)
+  return object?.kind === "PersistentVolume" && object.size && isGeneratedVolumeName(object.name)
     ? { size: object.size, storageClass: object.storageClass }
     : undefined;
 }

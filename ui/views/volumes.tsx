@@ -6,7 +6,7 @@ import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
-import { isGenerated } from "./short-name.js";
+import { isGeneratedVolumeName } from "./short-name.js";
 
 const PAGE_SIZE = 100;
 /** The maximum number of pods to name for a claim. */
@@ -27,7 +27,7 @@ export const CLAIM_LOOKS: Readonly<Record<Exclude<ClaimModel["condition"], "boun
 
 /** Shows a claim's bound volume. A generated name is uninformative, so only screen readers get it. */
 function BoundTo({ volume, texts }: { readonly volume: string; readonly texts: Texts }) {
-  if (!isGenerated(volume)) return <>{texts.boundTo(volume)}</>;
+  if (!isGeneratedVolumeName(volume)) return <>{texts.boundTo(volume)}</>;
   return (
     <>
       {texts.bound}

@@ -4,16 +4,16 @@
  */
 import type { CertificateRequest } from "./request.js";
 
-const NODES = "system:nodes";
+const NODES_GROUP = "system:nodes";
 const NODE_PREFIX = "system:node:";
-const WITH_RSA = ["digital signature", "key encipherment"];
+const RSA_KEY_USAGES = ["digital signature", "key encipherment"];
 
 /**
  * Returns an error message unless the usages are `purpose`, "digital signature" and, optionally, "key encipherment".
  */
 function validateUsages(usages: readonly string[], purpose: string): string | undefined {
   const actual = new Set(usages);
-  const rsaUsages = [purpose, ...WITH_RSA].sort();
+  const rsaUsages = [purpose, ...RSA_KEY_USAGES].sort();
   const otherKeyUsages = rsaUsages.filter((usage) => usage !== "key encipherment");
   const matches = [rsaUsages, otherKeyUsages].some(
     (wanted) => wanted.length === actual.size && wanted.every((usage) => actual.has(usage)),
@@ -22,7 +22,7 @@ function validateUsages(usages: readonly string[], purpose: string): string | un
 }
 
 const hasNodesOrganization = ({ subject: { organization } }: CertificateRequest): boolean =>
-  organization.length === 1 && organization[0] === NODES;
+  organization.length === 1 && organization[0] === NODES_GROUP;
 const WRONG_ORGANIZATION = "subject organization is not system:nodes";
 const WRONG_COMMON_NAME = "subject common name does not begin with system:node:";
 const sanNotAllowed = (sanType: string): string => `${sanType} subjectAltNames are not allowed`;

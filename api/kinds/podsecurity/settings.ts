@@ -42,7 +42,7 @@ const EXEMPTIONS = [
 ] as const;
 
 /** Validates the default levels and versions. An empty string counts as unset. */
-function defaultErrors(defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] {
+function validateDefaults(defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] {
   const errors: string[] = [];
   for (const mode of MODES) {
     const level = defaults[mode];
@@ -61,17 +61,21 @@ export function validatePodSecuritySettings({
   defaults = {},
   exemptions = {},
 }: PodSecuritySettings): string | undefined {
-  const invalidDefaults = defaultErrors(defaults);
+  const invalidDefaults = validateDefaults(defaults);
   if (invalidDefaults.length > 0) return `PodSecurity configuration error: ${aggregate(invalidDefaults)}`;
   const errors = EXEMPTIONS.flatMap(({ field, validate }) =>
-    listErrors(exemptions[field] ?? [], `exemptions.${field}`, validate),
+    validateExemptionList(exemptions[field] ?? [], `exemptions.${field}`, validate),
   );
   return errors.length > 0
     ? `PodSecurity invalid: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`
     : undefined;
 }
 
-function listErrors(names: readonly string[], field: string, validate: (name: string) => string): FieldError[] {
+function validateExemptionList(
+  names: readonly string[],
+  field: string,
+  validate: (name: string) => string,
+): FieldError[] {
   const seen = new Set<string>();
   return names.flatMap((name, i) => {
     const error = validate(name);

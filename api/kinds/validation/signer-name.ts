@@ -23,8 +23,8 @@ function validateParts(
 /** Validates a signer name, such as `example.com/signer-name`. */
 export function validateSignerName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
-  const [domain = "", rest, ...extraParts] = name.split("/");
-  if (rest === undefined || extraParts.length)
+  const [domain = "", signerPath, ...extraParts] = name.split("/");
+  if (signerPath === undefined || extraParts.length)
     return [invalid(path, name, "must be a fully qualified domain and path of the form 'example.com/signer-name'")];
 
   const labels = domain.split(".");
@@ -33,7 +33,7 @@ export function validateSignerName(name: string | undefined, path: string): Fiel
   if (labels.length < 2)
     errors.push(invalid(path, domain, "should be a domain with at least two segments separated by dots"));
 
-  errors.push(...validateParts(rest.split("."), rest, isDNS1123Subdomain, path));
+  errors.push(...validateParts(signerPath.split("."), signerPath, isDNS1123Subdomain, path));
   const max = MAX_DOMAIN + "/".length + MAX_PATH;
   return Buffer.byteLength(name) > max ? [...errors, tooLong(path, max)] : errors;
 }

@@ -49,13 +49,13 @@ export const createDiagnoseCall =
   (context: CallContext): Diagnose =>
   async (options = {}) => {
     validateCallOptions("diagnose", options, { failure: text });
-    const isNew = (entry: string): boolean => {
+    const isMissingFromFailure = (entry: string): boolean => {
       const [firstLine] = entry.split("\n");
       return !options.failure?.includes(firstLine);
     };
     const report: string[] = [];
     for (const section of SECTIONS) {
-      const entries = (await section.find(context)).filter(isNew);
+      const entries = (await section.find(context)).filter(isMissingFromFailure);
       if (entries.length > 0) report.push(formatSection(section, entries));
     }
     return report.join("\n\n");

@@ -19,7 +19,7 @@ interface ForkPort {
 export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
   const { config, clock, server, forkLease } = plane;
   let port = 0;
-  let attached: ReturnType<typeof server.attachedHttp> | undefined;
+  let lazyHttpServer: ReturnType<typeof server.attachedHttp> | undefined;
 
   const createHttpServer = async (): ReturnType<typeof server.attachedHttp> => {
     const ready = (): boolean => true;
@@ -31,8 +31,8 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
     return httpServer;
   };
   const getServer = async (): Promise<Server> => {
-    attached ??= createHttpServer();
-    return (await attached).server;
+    lazyHttpServer ??= createHttpServer();
+    return (await lazyHttpServer).server;
   };
   const onConnection = async (socket: Socket): Promise<void> => {
     if (forkLease) {
@@ -49,7 +49,7 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
     accept: async (connection) => config.tlsTerminator().acceptInProcess(connection, await getServer()),
   };
   shutdown.add(() => listener.close());
-  shutdown.add(async () => (await attached)?.closeStreams());
+  shutdown.add(async () => (await lazyHttpServer)?.closeStreams());
   return { port, server: getServer };
 }
 

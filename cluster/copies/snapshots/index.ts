@@ -23,7 +23,7 @@ const SNAPSHOTS = { group: "mockube.dev", resource: "snapshots" };
 export function createSnapshots(plane: ControlPlane): Snapshots {
   const repository =
     plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
-  const serialize = createLimiter();
+  const oneAtATime = createLimiter();
   const find = async (name: string): Promise<SnapshotSummary | undefined> =>
     (await repository.list()).find((summary) => summary.name === name);
   const getOrThrow = async (name: string): Promise<SnapshotSummary> => {
@@ -34,11 +34,11 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
 
   return {
     list: () =>
-      serialize(async () =>
+      oneAtATime(async () =>
         [...(await repository.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created)),
       ),
     save: (name) =>
-      serialize(async () => {
+      oneAtATime(async () => {
         const [nameError] = isDNS1123Label(name);
         if (nameError !== undefined) throw badRequest(`invalid snapshot name ${JSON.stringify(name)}: ${nameError}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
@@ -48,7 +48,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         return summary;
       }),
     restore: (name) =>
-      serialize(async () => {
+      oneAtATime(async () => {
         const summary = await getOrThrow(name);
         const snapshot = await repository.open(summary);
         try {
@@ -59,7 +59,7 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         return summary;
       }),
     remove: (name) =>
-      serialize(async () => {
+      oneAtATime(async () => {
         const summary = await getOrThrow(name);
         await repository.remove(summary);
         return summary;

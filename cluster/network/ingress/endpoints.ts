@@ -19,10 +19,10 @@ export interface BackendAddress {
 
 /** Returns the first address of each ready endpoint, with the port that the Service's port maps to. */
 function readyAddresses(slice: EndpointSlice, servicePort: ServicePort): BackendAddress[] {
-  const target = slice.ports?.find((candidate) => (candidate.name ?? "") === (servicePort.name ?? ""))?.port;
-  if (target === undefined) return [];
+  const targetPort = slice.ports?.find((candidate) => (candidate.name ?? "") === (servicePort.name ?? ""))?.port;
+  if (targetPort === undefined) return [];
   const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
-  return ready.flatMap(({ addresses }) => (addresses?.[0] ? [{ address: addresses[0], port: target }] : []));
+  return ready.flatMap(({ addresses }) => (addresses?.[0] ? [{ address: addresses[0], port: targetPort }] : []));
 }
 
 export function createEndpointResolver(informers: Informers): (backend: ServiceBackend) => readonly BackendAddress[] {

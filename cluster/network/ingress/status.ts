@@ -69,11 +69,11 @@ export function startIngressStatusUpdater(
       if (!ingress || !isOurs(ingress)) return;
       const hasAddress = Boolean(ingress.status?.loadBalancer?.ingress?.length);
       if (hasAddress) return;
-      const change = (current: Ingress): Ingress => ({
+      const withAddress = (current: Ingress): Ingress => ({
         ...current,
         status: { ...current.status, loadBalancer: { ingress: [ADDRESS] } },
       });
-      await client.modify(namespace, name, change, { subresource: "status" });
+      await client.modify(namespace, name, withAddress, { subresource: "status" });
     },
   });
   const add = (ingress: Ingress): void => queue.add(keyOf(ingress));

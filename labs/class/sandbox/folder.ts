@@ -26,7 +26,7 @@ function openChild(parent: number, name: string): number | string {
 }
 
 /** Returns a folder's descriptor or, if its path has a symbolic link, the path with the first link resolved. */
-function walk(root: string, folder: string): number | string {
+function openOrResolveLink(root: string, folder: string): number | string {
   const names = folder.split("/").filter(Boolean);
   let opened = openSync(root, O_DIRECTORY);
   for (const [i, name] of names.entries()) {
@@ -50,7 +50,7 @@ export function openFolder(root: string, folder: string): number {
   let target = path.posix.resolve("/", folder);
   try {
     for (let links = 0; links <= MAX_SYMLINKS; links++) {
-      const descriptorOrPath = walk(root, target);
+      const descriptorOrPath = openOrResolveLink(root, target);
       if (typeof descriptorOrPath === "number") return descriptorOrPath;
       target = descriptorOrPath;
     }

@@ -38,11 +38,11 @@ function findMissingProgram(script: string): string | undefined {
   const { known } = listPrograms(laptopImage(DRY_RUN_PROGRAMS).layer);
   const isBash = true;
   const commands = [...commandsIn(parseScript(script, isBash))];
-  const functions = commands.flatMap((command) => (command.kind === "function" ? command.name : []));
-  const names = commands.flatMap((command) => (command.kind === "simple" ? (command.words[0]?.plain ?? []) : []));
-  return names.find((name) => {
+  const definedFunctions = commands.flatMap((command) => (command.kind === "function" ? command.name : []));
+  const calledNames = commands.flatMap((command) => (command.kind === "simple" ? (command.words[0]?.plain ?? []) : []));
+  return calledNames.find((name) => {
     const isLearnersFile = name.includes("/") && !path.isAbsolute(name);
-    return !isLearnersFile && !functions.includes(name) && !isBuiltin(name) && !known.has(path.basename(name));
+    return !isLearnersFile && !definedFunctions.includes(name) && !isBuiltin(name) && !known.has(path.basename(name));
   });
 }
 

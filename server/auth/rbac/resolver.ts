@@ -25,7 +25,7 @@ export type ResolvedRule =
   | { readonly rule: PolicyRule; readonly binding: RoleBinding; readonly subject: Subject }
   | MissingRole;
 
-const ACCOUNT = "system:serviceaccount:";
+const SERVICE_ACCOUNT_PREFIX = "system:serviceaccount:";
 
 /** Returns the rules that ClusterRoleBindings grant to the user, in the order of the bindings' names. */
 export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] =>
@@ -60,7 +60,8 @@ function appliesTo(subject: Subject, user: UserInfo, namespace: string): boolean
     case "ServiceAccount":
       // an account without a namespace is in the binding's namespace
       return (
-        user.name.startsWith(ACCOUNT) && user.name === `${ACCOUNT}${subject.namespace || namespace}:${subject.name}`
+        user.name.startsWith(SERVICE_ACCOUNT_PREFIX) &&
+        user.name === `${SERVICE_ACCOUNT_PREFIX}${subject.namespace || namespace}:${subject.name}`
       );
     default:
       return false;

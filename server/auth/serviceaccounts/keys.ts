@@ -70,7 +70,7 @@ function tryParseKey(read: () => KeyObject): KeyObject | undefined {
   }
 }
 
-const PRIVATE = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
+const PRIVATE_KEY_LABELS = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
 
 /**
  * Parses the first private key in a PEM text. Throws when there is none, or when it cannot sign tokens. Source:
@@ -78,7 +78,7 @@ const PRIVATE = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
  */
 export function signingKey(text: string): SigningKey {
   for (const { label, pem } of parsePemBlocks(text)) {
-    const key = PRIVATE.includes(label) ? tryParseKey(() => createPrivateKey(pem)) : undefined;
+    const key = PRIVATE_KEY_LABELS.includes(label) ? tryParseKey(() => createPrivateKey(pem)) : undefined;
     if (!key) continue;
     const publicPart = publicKey(createPublicKey(pem));
     return {

@@ -15,7 +15,7 @@ export interface YamlKey {
 
 type YamlFields = Record<string, unknown>;
 
-const INT64 = 2n ** 63n;
+const INT64_LIMIT = 2n ** 63n;
 
 export function toYamlKey(value: YamlScalar, text: string): YamlKey {
   if (typeof value === "string") return { name: value };
@@ -24,7 +24,7 @@ export function toYamlKey(value: YamlScalar, text: string): YamlKey {
   if (isFloat(text))
     return { name: formatFloat32(Number(value instanceof NumberText ? value.text : value)), type: "float" };
   const name = value instanceof NumberText ? value.text : String(value);
-  return { name, type: value instanceof NumberText && BigInt(name) >= INT64 ? "uint64" : "int" };
+  return { name, type: value instanceof NumberText && BigInt(name) >= INT64_LIMIT ? "uint64" : "int" };
 }
 
 /**

@@ -16,7 +16,7 @@ import { defaultV1, defaultV2 } from "./defaults.js";
 import { autoscalerPrinter } from "./printer.js";
 import { validateAutoscaler, validateAutoscalerStatusUpdate, validateAutoscalerUpdate } from "./validate.js";
 
-const SPEC = { type: { k: "struct", name: "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec" } } as const;
+const SPEC_FIELD = { type: { k: "struct", name: "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec" } } as const;
 
 export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   ...builtInKind("autoscaling/v2", "HorizontalPodAutoscaler"),
@@ -30,7 +30,7 @@ export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   },
   prepareForUpdate(object, old, { release }) {
     keepStatus(object, old);
-    if (release.features.HPAGeneration && !isUnchanged(SPEC, object.spec, old.spec))
+    if (release.features.HPAGeneration && !isUnchanged(SPEC_FIELD, object.spec, old.spec))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },
   validate: validateAutoscaler,

@@ -21,13 +21,13 @@ function lowercaseKeys(value: unknown): unknown {
   );
 }
 
-const isFields = (value: unknown): value is AnnotationFields =>
+const isJsonObject = (value: unknown): value is AnnotationFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 const jsonTypeName = (value: unknown): string => {
   if (Array.isArray(value)) return "array";
   return typeof value === "boolean" ? "bool" : typeof value;
 };
-const mismatch = (value: unknown, where: string): string =>
+const typeMismatchMessage = (value: unknown, where: string): string =>
   `json: cannot unmarshal ${jsonTypeName(value)} into Go ${where}`;
 
 /** The Go name and type of each JSON field. */
@@ -45,8 +45,8 @@ function parseTaints(text: string): Taint[] | string {
 
 function validateAvoidPodsEntry(entry: unknown, i: number): FieldError[] {
   const fieldPath = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
-  const signature = isFields(entry) && isFields(entry.podSignature) ? entry.podSignature : {};
-  if (!isFields(signature.podController)) return [required(fieldPath)];
+  const signature = isJsonObject(entry) && isJsonObject(entry.podSignature) ? entry.podSignature : {};
+  if (!isJsonObject(signature.podController)) return [required(fieldPath)];
   return signature.podController.controller === false
     ? [invalid(`${fieldPath}.PodController.Controller`, false, "must point to a controller")]
     : [];
@@ -61,7 +61,9 @@ function validateAvoidPods(text: string): FieldError[] {
   const avoidPods = (lowercaseKeys(JSON.parse(text)) ?? {}) as AnnotationFields;
   const entries = avoidPods.preferAvoidPods ?? [];
   if (!Array.isArray(entries))
-    return reject(mismatch(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"));
+    return reject(
+      typeMismatchMessage(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"),
+    );
   return entries.flatMap(validateAvoidPodsEntry);
 }
 

@@ -19,7 +19,7 @@ function defaultAllocatable({ status }: Node): void {
 }
 
 /** Keeps `podCIDR` and `podCIDRs` consistent. Source: pkg/apis/core/v1 conversion of NodeSpec. */
-function joinPodCIDRs(object: Node): void {
+function syncPodCIDRs(object: Node): void {
   const spec = object.spec;
   if (!spec) return;
   if (spec.podCIDR && spec.podCIDRs?.[0] !== spec.podCIDR) spec.podCIDRs = [spec.podCIDR];
@@ -44,7 +44,7 @@ export const node: Kind<Node> = {
   // Upstream still stores Nodes under their original name.
   storagePath: "minions",
   defaults(object) {
-    joinPodCIDRs(object);
+    syncPodCIDRs(object);
     for (const list of [object.status?.capacity, object.status?.allocatable]) roundAmounts(list);
     if (!object.status?.allocatable) defaultAllocatable(object);
   },

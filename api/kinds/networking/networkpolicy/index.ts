@@ -7,7 +7,7 @@ import type { NetworkPolicy } from "../../schema/api/networking.v1.js";
 import { reflectEqual } from "../../validation/equality.js";
 import { networkPolicyWarnings, validateNetworkPolicy, validateNetworkPolicyUpdate } from "./validate.js";
 
-const SELECTOR =
+const SELECTOR_DESCRIPTION =
   "podSelector selects the pods to which this NetworkPolicy object applies. The array of rules is applied to any pods selected by this field. An empty selector matches all pods in the policy's namespace. Multiple network policies can select the same set of pods. In this case, the ingress rules for each are combined additively. This field is optional. If it is not specified, it defaults to an empty selector.";
 
 export const networkPolicy: Kind<NetworkPolicy> = {
@@ -27,7 +27,7 @@ export const networkPolicy: Kind<NetworkPolicy> = {
   validateUpdate: validateNetworkPolicyUpdate,
   warnings: networkPolicyWarnings,
   generation: (object, old) => !reflectEqual(object.spec, old.spec),
-  printer: objectPrinter([column("Pod-Selector", "string", SELECTOR), AGE_COLUMN], (policy) => [
+  printer: objectPrinter([column("Pod-Selector", "string", SELECTOR_DESCRIPTION), AGE_COLUMN], (policy) => [
     formatLabelSelector(policy.spec?.podSelector ?? {}),
   ]),
 };

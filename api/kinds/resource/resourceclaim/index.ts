@@ -12,10 +12,10 @@ import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdat
 import { defaultClaimSpec, defaultTolerations, validateClaimSpec } from "../claim-spec.js";
 import { dropDeallocatedDevices, validateClaimStatusUpdate } from "./status.js";
 
-const SPEC = "ResourceClaimSpec";
+const SPEC_TYPE = "ResourceClaimSpec";
 
 /** Returns the state as `kubectl get` shows it: "allocated,reserved" and so on. */
-function state(object: ResourceClaim): string {
+function formatState(object: ResourceClaim): string {
   const deleted = Boolean(object.metadata.deletionTimestamp);
   const words = deleted ? ["deleted"] : [];
   if (object.status?.allocation) {
@@ -40,9 +40,9 @@ export const resourceClaim: Kind<ResourceClaim> = {
   validateUpdate: (object, old) => [
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(internalEqual(SPEC, object.spec, old.spec)
+    ...(internalEqual(SPEC_TYPE, object.spec, old.spec)
       ? []
-      : [invalid("spec", showInternal(SPEC, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
+      : [invalid("spec", showInternal(SPEC_TYPE, object.spec ?? {}), FIELD_IS_IMMUTABLE)]),
   ],
   returnDeletedObject: true,
   status: statusView({
@@ -55,6 +55,6 @@ export const resourceClaim: Kind<ResourceClaim> = {
   }),
   printer: objectPrinter(
     [column("State", "string", "A summary of the current state (allocated, pending, reserved, etc.)."), AGE_COLUMN],
-    (claim) => [state(claim)],
+    (claim) => [formatState(claim)],
   ),
 };

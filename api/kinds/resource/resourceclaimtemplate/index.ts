@@ -15,7 +15,7 @@ import {
 } from "../../validation/metadata.js";
 import { defaultClaimSpec, validateClaimSpec } from "../claim-spec.js";
 
-const SPEC = "ResourceClaimTemplateSpec";
+const SPEC_TYPE = "ResourceClaimTemplateSpec";
 
 const validate = (object: ResourceClaimTemplate): FieldError[] => [
   ...validateTemplateObjectMeta(object.spec?.metadata, "spec.metadata"),
@@ -31,9 +31,9 @@ export const resourceClaimTemplate: Kind<ResourceClaimTemplate> = {
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(internalEqual(SPEC, object.spec, old.spec)
+    ...(internalEqual(SPEC_TYPE, object.spec, old.spec)
       ? []
-      : [invalid("spec", showInternal(SPEC, object.spec ?? {}, release), FIELD_IS_IMMUTABLE)]),
+      : [invalid("spec", showInternal(SPEC_TYPE, object.spec ?? {}, release), FIELD_IS_IMMUTABLE)]),
   ],
   returnDeletedObject: true,
   printer: objectPrinter([AGE_COLUMN], () => []),

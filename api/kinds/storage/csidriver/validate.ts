@@ -5,12 +5,12 @@ import { validateImmutableField, validateKubeObjectMetaUpdate } from "../../vali
 
 const FS_GROUP_POLICIES = ["File", "None", "ReadWriteOnceWithFSType"];
 const MODES = ["Persistent", "Ephemeral"];
-const MIN_EXPIRATION = 600;
-const MAX_EXPIRATION = 2 ** 32;
-const MIN_UPDATE_PERIOD = 10;
+const MIN_EXPIRATION_SECONDS = 600;
+const MAX_EXPIRATION_SECONDS = 2 ** 32;
+const MIN_UPDATE_PERIOD_SECONDS = 10;
 
 /** The error path for `attachRequired`, misspelled as in upstream. */
-const ATTACH = "spec.attachedRequired";
+const ATTACH_REQUIRED_PATH = "spec.attachedRequired";
 
 function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] {
   const seen = new Set<string>();
@@ -21,9 +21,9 @@ function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] 
     seen.add(audience);
     const seconds = request.expirationSeconds ?? undefined;
     if (seconds === undefined) return [];
-    if (seconds < MIN_EXPIRATION)
+    if (seconds < MIN_EXPIRATION_SECONDS)
       return [invalid(`${itemPath}.expirationSeconds`, seconds, "may not specify a duration less than 10 minutes")];
-    return seconds > MAX_EXPIRATION
+    return seconds > MAX_EXPIRATION_SECONDS
       ? [invalid(`${itemPath}.expirationSeconds`, seconds, "may not specify a duration larger than 2^32 seconds")]
       : [];
   });
@@ -39,7 +39,7 @@ function validateFSGroupPolicy(policy: string | null | undefined): FieldError[] 
 
 function validateUpdatePeriod(spec: Partial<CSIDriverSpec>): FieldError[] {
   const period = spec.nodeAllocatableUpdatePeriodSeconds ?? undefined;
-  if (period === undefined || period >= MIN_UPDATE_PERIOD) return [];
+  if (period === undefined || period >= MIN_UPDATE_PERIOD_SECONDS) return [];
   return [invalid("spec.nodeAllocatableUpdatePeriodSeconds", period, "must be greater than or equal to 10 seconds")];
 }
 
@@ -58,7 +58,7 @@ function validateTokenInSecrets(spec: Partial<CSIDriverSpec>): FieldError[] {
 export function validateCSIDriver(object: CSIDriver): FieldError[] {
   const spec: Partial<CSIDriverSpec> = object.spec ?? {};
   return [
-    ...requireSet(spec.attachRequired, ATTACH),
+    ...requireSet(spec.attachRequired, ATTACH_REQUIRED_PATH),
     ...requireSet(spec.podInfoOnMount, "spec.podInfoOnMount"),
     ...requireSet(spec.storageCapacity, "spec.storageCapacity"),
     ...validateFSGroupPolicy(spec.fsGroupPolicy),
@@ -75,7 +75,7 @@ export function validateCSIDriver(object: CSIDriver): FieldError[] {
 export const validateCSIDriverUpdate = (object: CSIDriver, old: CSIDriver): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateCSIDriver(object),
-  ...validateImmutableField(object.spec?.attachRequired, old.spec?.attachRequired, ATTACH),
+  ...validateImmutableField(object.spec?.attachRequired, old.spec?.attachRequired, ATTACH_REQUIRED_PATH),
   ...validateImmutableField(
     object.spec?.volumeLifecycleModes,
     old.spec?.volumeLifecycleModes,
